@@ -12,8 +12,18 @@ use nix::unistd::{fdatasync, fsync, ftruncate};
 use nix::{NixPath, Result};
 
 /// openat(2), always close-on-exec.
-pub fn open_at<P: ?Sized + NixPath>(dir: impl AsFd, path: &P, flags: i32, mode: u32) -> Result<OwnedFd> {
-    openat(dir, path, OFlag::from_bits_retain(flags | libc::O_CLOEXEC), Mode::from_bits_truncate(mode))
+pub fn open_at<P: ?Sized + NixPath>(
+    dir: impl AsFd,
+    path: &P,
+    flags: i32,
+    mode: u32,
+) -> Result<OwnedFd> {
+    openat(
+        dir,
+        path,
+        OFlag::from_bits_retain(flags | libc::O_CLOEXEC),
+        Mode::from_bits_truncate(mode),
+    )
 }
 
 /// What has extended attributes. A link at the end of a name or path has its own.
@@ -53,7 +63,9 @@ fn has_xattrat() -> bool {
     static KNOWN: std::sync::OnceLock<bool> = std::sync::OnceLock::new();
     *KNOWN.get_or_init(|| {
         // SAFETY: asks for a length only.
-        let n = unsafe { libc::syscall(LISTXATTRAT, libc::AT_FDCWD, c"/".as_ptr(), 0, std::ptr::null::<u8>(), 0) };
+        let n = unsafe {
+            libc::syscall(LISTXATTRAT, libc::AT_FDCWD, c"/".as_ptr(), 0, std::ptr::null::<u8>(), 0)
+        };
         n >= 0
     })
 }
@@ -73,7 +85,11 @@ struct XattrArgs {
 }
 
 fn args(value: *const u8, size: usize, flags: i32) -> XattrArgs {
-    XattrArgs { value: value as u64, size: u32::try_from(size).unwrap_or(u32::MAX), flags: flags.cast_unsigned() }
+    XattrArgs {
+        value: value as u64,
+        size: u32::try_from(size).unwrap_or(u32::MAX),
+        flags: flags.cast_unsigned(),
+    }
 }
 
 /// Gives ever larger buffers to a call that fills them, until one is large enough.
@@ -155,7 +171,12 @@ pub fn read_at(file: impl AsFd, offset: u64, size: usize) -> Result<Vec<u8>> {
         let at = libc::off_t::try_from(offset + data.len() as u64).map_err(|_| Errno::EINVAL)?;
         // SAFETY: the spare room is as long as said, and only what was filled is taken over.
         let n = unsafe {
-            libc::pread(file.as_fd().as_raw_fd(), data.as_mut_ptr().add(data.len()).cast(), size - data.len(), at)
+            libc::pread(
+                file.as_fd().as_raw_fd(),
+                data.as_mut_ptr().add(data.len()).cast(),
+                size - data.len(),
+                at,
+            )
         };
         match Errno::result(n)?.cast_unsigned() {
             0 => break,
@@ -209,10 +230,19 @@ pub struct RawEntry<'a> {
 }
 
 /// getdents64(2): the next entries from the directory's position on; `false` at its end. `.` and `..` are left out.
-pub fn each_entry(dir: impl AsFd, buffer: &mut [u64], mut each: impl FnMut(RawEntry<'_>)) -> Result<bool> {
+pub fn each_entry(
+    dir: impl AsFd,
+    buffer: &mut [u64],
+    mut each: impl FnMut(RawEntry<'_>),
+) -> Result<bool> {
     // SAFETY: the buffer is as long as said and aligned to 8.
     let n = unsafe {
-        libc::syscall(libc::SYS_getdents64, dir.as_fd().as_raw_fd(), buffer.as_mut_ptr(), size_of_val(buffer))
+        libc::syscall(
+            libc::SYS_getdents64,
+            dir.as_fd().as_raw_fd(),
+            buffer.as_mut_ptr(),
+            size_of_val(buffer),
+        )
     };
     let n = Errno::result(n)? as usize;
     // SAFETY: plain bytes of the same buffer.
@@ -242,7 +272,9 @@ pub struct Dirent {
 /// The next entries of a directory, and whether they were the last.
 pub fn entries(dir: impl AsFd, size: usize) -> Result<(Vec<Dirent>, bool)> {
     let mut found = Vec::new();
-    let add = |e: RawEntry<'_>| found.push(Dirent { name: e.name.to_vec(), cookie: e.cookie, kind: e.kind });
+    let add = |e: RawEntry<'_>| {
+        found.push(Dirent { name: e.name.to_vec(), cookie: e.cookie, kind: e.kind })
+    };
     let more = each_entry(dir, &mut vec![0; size / 8], add)?;
     Ok((found, !more))
 }

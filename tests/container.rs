@@ -7,7 +7,9 @@ use common::{Home, Who, err, everybody, out, processes_with, wait_until};
 /// A script in a fresh world that has the container `c1` (style `busybox`), running; its output.
 fn with_c1(who: Who, script: &str) -> String {
     let home = Home::of(who);
-    let output = home.run(&format!("lxc-create -t busybox -n c1 >/dev/null && lxc-start -n c1 && {{ {script}\n}}"));
+    let output = home.run(&format!(
+        "lxc-create -t busybox -n c1 >/dev/null && lxc-start -n c1 && {{ {script}\n}}"
+    ));
     let said = out(&output) + &err(&output);
     assert!(!said.contains("failed to start"), "{who:?}: {said}");
     said
@@ -15,8 +17,8 @@ fn with_c1(who: Who, script: &str) -> String {
 
 /// Whether the machine has BusyBox, of which small containers are made; says so if it has not.
 fn has_busybox() -> bool {
-    let has =
-        std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()).any(|dir| dir.join("busybox").exists());
+    let has = std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
+        .any(|dir| dir.join("busybox").exists());
     if !has {
         eprintln!("skipped: no busybox");
     }
@@ -57,7 +59,10 @@ fn the_homework_part_d() {
         let (seen, wrong) = (out(&output), err(&output));
         let row = "aufstest2 RUNNING 0         -      -    -    false        \n";
         assert!(seen.contains(row), "{who:?}: {seen}{wrong}");
-        assert!(wrong.contains("Read-only file system") && seen.contains("first 1"), "{who:?}: {seen}{wrong}");
+        assert!(
+            wrong.contains("Read-only file system") && seen.contains("first 1"),
+            "{who:?}: {seen}{wrong}"
+        );
         let after = seen.split("first 1").nth(1).unwrap();
         let wanted = "new\naufstest2\nsecond 0\naufstest2/writable/etc:\n.wh.issue\n\naufstest2/writable/root:\nnew\nunchanged\n";
         assert_eq!(after.trim_start(), wanted, "{who:?}: {wrong}");
@@ -129,7 +134,9 @@ E
             "#,
         );
         let dropped = [16, 17, 25, 32, 33].iter().fold(0u64, |bits, n| bits | 1 << n);
-        let bounding = seen.rsplit_once("CapBnd:\t").map(|(_, bits)| u64::from_str_radix(bits.trim(), 16).unwrap());
+        let bounding = seen
+            .rsplit_once("CapBnd:\t")
+            .map(|(_, bits)| u64::from_str_radix(bits.trim(), 16).unwrap());
         assert_eq!(bounding.unwrap_or(u64::MAX) & dropped, 0, "{who:?}: {seen}");
         let devices = seen.split("CapBnd").next().unwrap().trim();
         assert!(!devices.contains("possible"), "{who:?}: {seen}");
@@ -256,7 +263,8 @@ fn a_bridge() {
                grep -o 00:16:3e:00:00:00 /proc/net/arp'
              lxc-stop -k -n c1; lxc-start -n c1; lxc-info -n c1 -i -H",
         );
-        let wanted = "10.0.3.10\n10.0.3.11\n10.0.3.1\n10.0.3.11\n10.77.1.2\n00:16:3e:00:00:00\n10.0.3.10\n";
+        let wanted =
+            "10.0.3.10\n10.0.3.11\n10.0.3.1\n10.0.3.11\n10.77.1.2\n00:16:3e:00:00:00\n10.0.3.10\n";
         assert_eq!(out(&output), wanted, "{who:?}: {}", err(&output));
     }
 }
@@ -275,7 +283,8 @@ fn copies() {
         );
         assert_eq!(out(&output), "whole\nbase\nbase\n3\nc1\nwhole\n", "{who:?}: {}", err(&output));
         let said = err(&output);
-        for words in ["`-s` is not expected here", "lxc-snapshot: LXC has this, terrarium does not"] {
+        for words in ["`-s` is not expected here", "lxc-snapshot: LXC has this, terrarium does not"]
+        {
             assert!(said.contains(words), "{who:?}: no `{words}` in {said}");
         }
     }
@@ -324,7 +333,8 @@ fn a_volume_in_a_container() {
         assert_eq!(written, "bound\ninside\n".repeat(3), "{who:?}: {}", err(&output));
         let volume = r#"{"target":"/mnt/gv0","source":"/mnt/gv0","fstype":"fuse.glusterfs""#;
         assert!(mounts.contains(volume), "{who:?}: {mounts}");
-        let brick = mounts.split('}').find(|m| m.contains(r#""target":"/mnt/brick""#)).expect(mounts);
+        let brick =
+            mounts.split('}').find(|m| m.contains(r#""target":"/mnt/brick""#)).expect(mounts);
         assert!(!brick.contains("glusterfs"), "{who:?}: {brick}");
     }
 }
@@ -401,7 +411,11 @@ impl Terminal {
                 self.from += at + text.len();
                 return;
             }
-            assert!(std::time::Instant::now() < deadline, "no {text:?} after {:?}", &seen[self.from..]);
+            assert!(
+                std::time::Instant::now() < deadline,
+                "no {text:?} after {:?}",
+                &seen[self.from..]
+            );
             std::thread::sleep(std::time::Duration::from_millis(5));
         }
     }

@@ -21,7 +21,9 @@ fn replay(name: &str) {
     let written = std::fs::read_to_string(&path).unwrap();
     let pool = Pool::new();
     let mut seen = String::new();
-    for line in written.lines().filter(|l| l.starts_with("$ ") || l.starts_with('#') || l.is_empty()) {
+    for line in
+        written.lines().filter(|l| l.starts_with("$ ") || l.starts_with('#') || l.is_empty())
+    {
         let _ = writeln!(seen, "{line}");
         if let Some(command) = line.strip_prefix("$ ") {
             seen += &pool.say(command);
@@ -92,7 +94,8 @@ fn files_move_with_the_bricks() {
 }
 
 fn can_mount() -> bool {
-    terrarium::sandbox::is_host_root() && std::fs::OpenOptions::new().write(true).open("/dev/fuse").is_ok()
+    terrarium::sandbox::is_host_root()
+        && std::fs::OpenOptions::new().write(true).open("/dev/fuse").is_ok()
 }
 
 /// Words that are no command, prompts without an answer.

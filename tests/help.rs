@@ -19,19 +19,27 @@ fn help_is_whole_in_chinese() {
     let is_chinese = |text: &str| text.contains(|c: char| ('\u{4e00}'..='\u{9fff}').contains(&c));
     let listed = help(&[]);
     // A command's line is its name and what it is for.
-    let verbs = listed.lines().filter(|line| is_chinese(line)).filter_map(|line| line.strip_prefix("  "));
+    let verbs =
+        listed.lines().filter(|line| is_chinese(line)).filter_map(|line| line.strip_prefix("  "));
     let verbs: Vec<_> = verbs.filter_map(|line| line.split(' ').next()).collect();
     assert!(verbs.contains(&"grade") && verbs.len() > 10, "{listed}");
     let below = [["lab", "test"], ["lab", "record"], ["course", "join"], ["worlds", "stop"]];
-    for words in verbs.iter().map(std::slice::from_ref).chain(below.iter().map(|words| &words[..])) {
+    for words in verbs.iter().map(std::slice::from_ref).chain(below.iter().map(|words| &words[..]))
+    {
         let help = help(words);
         // Examples are commands; behind the usage each line explains something.
-        let (_, explained) = help.split_once("用法：").unwrap_or_else(|| panic!("{words:?}: {help}"));
-        for line in
-            explained.lines().skip(1).filter(|line| line.split("  ").filter(|part| !part.is_empty()).count() > 1)
+        let (_, explained) =
+            help.split_once("用法：").unwrap_or_else(|| panic!("{words:?}: {help}"));
+        for line in explained
+            .lines()
+            .skip(1)
+            .filter(|line| line.split("  ").filter(|part| !part.is_empty()).count() > 1)
         {
             assert!(is_chinese(line), "{words:?}: {line}");
         }
-        assert!(is_chinese(help.lines().next().unwrap()) && !help.contains("Options"), "{words:?}: {help}");
+        assert!(
+            is_chinese(help.lines().next().unwrap()) && !help.contains("Options"),
+            "{words:?}: {help}"
+        );
     }
 }

@@ -27,28 +27,48 @@ fn replay_gives_the_same_picture() {
         let home = Home::of(who);
         let script = "lab speed 0.5; lab client n1 SET x 5; lab kill n2; lab cut n1 n3; lab heal; lab start n2; \
                       lab client n3 SET y 6; touch up; exec sleep 1000";
-        let mut child = home.terrarium(["run", "--world", "seen", "--nodes", "3", "--", "sh", "-c", script]);
+        let mut child =
+            home.terrarium(["run", "--world", "seen", "--nodes", "3", "--", "sh", "-c", script]);
         let mut child = child.stdout(Stdio::null()).spawn().unwrap();
         wait_until("the script is through", || home.work().join("up").exists());
         let place = home.state().join("terrarium/worlds/seen");
         let client = Client::connect(&place.join("keeper.sock")).unwrap();
         let (told, seen) = channel();
         client.watch(move |update| drop(told.send(update))).unwrap();
-        let Ok(Update::Snapshot(mut picture)) = seen.recv() else { panic!("a watch begins with a snapshot") };
+        let Ok(Update::Snapshot(mut picture)) = seen.recv() else {
+            panic!("a watch begins with a snapshot")
+        };
         let mut events = journal::read(&place.join("disk/keeper/journal")).unwrap().1;
         wait_until("the journal has what the snapshot has", || {
             events = journal::read(&place.join("disk/keeper/journal")).unwrap().1;
             events.last().is_some_and(|event| event.seq >= picture.seq + 20)
         });
         assert_eq!(*picture, folded(&events, picture.seq), "{who:?}");
-        assert!(events.iter().zip(1..).all(|(event, n)| event.seq == n), "{who:?}: no event is missing");
+        assert!(
+            events.iter().zip(1..).all(|(event, n)| event.seq == n),
+            "{who:?}: no event is missing"
+        );
         // What was done for a command names it.
         let is = |event: &&Event, text: &str| matches!(&event.what, What::Command { text: same, .. } if same == text);
         let command = |text| events.iter().find(|event| is(event, text)).map(|event| &event.id);
-        let cause = |of: fn(&What) -> bool| events.iter().find(|event| of(&event.what)).and_then(|e| e.cause.as_ref());
-        assert_eq!(cause(|what| matches!(what, What::Clock { .. })), command("speed 0.5"), "{who:?}");
-        assert_eq!(cause(|what| matches!(what, What::Process(Process::Ended { .. }))), command("kill n2"), "{who:?}");
-        assert_eq!(cause(|what| matches!(what, What::Link(Link::Rule { .. }))), command("cut n1 n3"), "{who:?}");
+        let cause = |of: fn(&What) -> bool| {
+            events.iter().find(|event| of(&event.what)).and_then(|e| e.cause.as_ref())
+        };
+        assert_eq!(
+            cause(|what| matches!(what, What::Clock { .. })),
+            command("speed 0.5"),
+            "{who:?}"
+        );
+        assert_eq!(
+            cause(|what| matches!(what, What::Process(Process::Ended { .. }))),
+            command("kill n2"),
+            "{who:?}"
+        );
+        assert_eq!(
+            cause(|what| matches!(what, What::Link(Link::Rule { .. }))),
+            command("cut n1 n3"),
+            "{who:?}"
+        );
         let last = events.last().unwrap().seq;
         while picture.seq < last {
             let Ok(Update::Event(event)) = seen.recv() else { panic!("then come events") };
@@ -58,7 +78,9 @@ fn replay_gives_the_same_picture() {
         // A second watch takes the place of the first: no event comes twice.
         let (told, seen) = channel();
         client.watch(move |update| drop(told.send(update))).unwrap();
-        let Ok(Update::Snapshot(again)) = seen.recv() else { panic!("a second watch begins with a snapshot too") };
+        let Ok(Update::Snapshot(again)) = seen.recv() else {
+            panic!("a second watch begins with a snapshot too")
+        };
         for seq in again.seq + 1..again.seq + 20 {
             let Ok(Update::Event(event)) = seen.recv() else { panic!("then come events") };
             assert_eq!(event.seq, seq, "{who:?}");
@@ -102,9 +124,11 @@ fn a_cause_stands_before_its_effect() {
         gluster volume create gv0 replica 3 server1:/data/b/gv0 server2:/data/b/gv0 server3:/data/b/gv0
         gluster volume start gv0; mkdir -p /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         lab speed 0.9; echo 7 > /mnt/gv0/score";
-    let output = home.terrarium(["run", "--world", "way", "--", "sh", "-c", script]).output().unwrap();
+    let output =
+        home.terrarium(["run", "--world", "way", "--", "sh", "-c", script]).output().unwrap();
     assert!(output.status.success(), "{}{}", out(&output), err(&output));
-    let mut events = journal::read(&home.state().join("terrarium/worlds/way/disk/keeper/journal")).unwrap().1;
+    let mut events =
+        journal::read(&home.state().join("terrarium/worlds/way/disk/keeper/journal")).unwrap().1;
     // The mount's line is the slowest.
     events.sort_by_key(|event| event.who.starts_with("mount:"));
     let world = folded(&events, u64::MAX);
@@ -112,13 +136,18 @@ fn a_cause_stands_before_its_effect() {
     let steps: Vec<_> = world.volume.steps.iter().collect();
     let first = |layer: &str, who: &str| {
         let is = |step: &&&Step| {
-            step.layer == layer && (step.who == who || step.args.get("brick").is_some_and(|b| b == who))
+            step.layer == layer
+                && (step.who == who || step.args.get("brick").is_some_and(|b| b == who))
         };
-        let found = steps.iter().find(is).unwrap_or_else(|| panic!("no {layer} of {who}: {steps:#?}"));
+        let found =
+            steps.iter().find(is).unwrap_or_else(|| panic!("no {layer} of {who}: {steps:#?}"));
         (found.request, steps.iter().position(|step| step == found).expect("it is there"))
     };
     let (request, begun) = first("vfs", "mount:/mnt/gv0");
-    let done = steps.iter().position(|step| step.request == request && step.note == "way-done").expect("it is done");
+    let done = steps
+        .iter()
+        .position(|step| step.request == request && step.note == "way-done")
+        .expect("it is done");
     for server in ["server1", "server2", "server3"] {
         let brick = format!("{server}:/data/b/gv0");
         let (sent, came) = (first("client", &brick), first("server", &brick));
@@ -142,7 +171,9 @@ fn what_lies_on_the_disks_is_in_the_picture() {
             let world = folded(&events, u64::MAX);
             let union = world.union.mounts.get("/srv/u");
             world.container.containers.contains_key("made")
-                && union.is_some_and(|mount| mount.names.iter().any(|name| name.path == "/past" && name.given == [1]))
+                && union.is_some_and(|mount| {
+                    mount.names.iter().any(|name| name.path == "/past" && name.given == [1])
+                })
         });
         child.kill().unwrap();
         child.wait().unwrap();

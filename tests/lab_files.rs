@@ -52,7 +52,8 @@ fn read(lab: &str, texts: &str) -> Result<Lab, String> {
         fs::write(path.join(name), text).unwrap();
     }
     let parent = format!("{}/mine/", folder.path().canonicalize().unwrap().display());
-    Lab::from_folder(&path.canonicalize().unwrap()).map_err(|bad| bad.to_string().replace(&parent, ""))
+    Lab::from_folder(&path.canonicalize().unwrap())
+        .map_err(|bad| bad.to_string().replace(&parent, ""))
 }
 
 /// Each mistake in a lab gives one line: file, line, column, what is wrong, what was expected.
@@ -60,8 +61,16 @@ fn read(lab: &str, texts: &str) -> Result<Lab, String> {
 fn a_bad_lab_says_where_and_what() {
     assert!(read(LAB, TEXTS).is_ok());
     for (good, bad, says) in [
-        ("points: 10", "point: 10", "lab.yaml:5:5: steps[0]: unknown field `point`, expected one of"),
-        ("one_leader: {}\n", "one_lead: {}\n", "unknown variant `one_lead`, expected one of `one_leader`"),
+        (
+            "points: 10",
+            "point: 10",
+            "lab.yaml:5:5: steps[0]: unknown field `point`, expected one of",
+        ),
+        (
+            "one_leader: {}\n",
+            "one_lead: {}\n",
+            "unknown variant `one_lead`, expected one of `one_leader`",
+        ),
         (
             "kill leader",
             "explode leader",
@@ -69,7 +78,11 @@ fn a_bad_lab_says_where_and_what() {
         ),
         ("kill leader", "kill", "`kill` is not a command: `kill` does not fit `kill WHO…`"),
         ("20s", "20 seconds", "`20 seconds` is not a time, expected one like 500ms, 20s or 2m"),
-        ("clock: frozen", "clock: stopped", "unknown variant `stopped`, expected `frozen` or `running`"),
+        (
+            "clock: frozen",
+            "clock: stopped",
+            "unknown variant `stopped`, expected `frozen` or `running`",
+        ),
         (
             "predicted: who",
             "predicted: whom",
@@ -79,31 +92,55 @@ fn a_bad_lab_says_where_and_what() {
         ("schema: 1", "schema: 2", "lab.yaml:1:1: schema 2 is not known, expected 1"),
         ("{node: leader}}", "{nodes: leader}}", "unknown variant `nodes`, expected one of `node`"),
         ("checks:", "checks: [", "lab.yaml:"),
-        ("setup: [calm, kill leader]", "setup: [{sleep: 3}]", "unknown variant `sleep`, expected one of `wait`"),
+        (
+            "setup: [calm, kill leader]",
+            "setup: [{sleep: 3}]",
+            "unknown variant `sleep`, expected one of `wait`",
+        ),
         ("within: 20s", "until: 20s", "`until` is too much, expected one kind of check"),
         (
             "lab thaw",
             "lab log {folower:1}",
             "lab.yaml:8:17: `{folower:1}` stands for nothing, expected a selector (leader,",
         ),
-        ("kill leader", "kill n9", "lab.yaml:6:24: this lab has no `n9`, expected a selector (leader,"),
+        (
+            "kill leader",
+            "kill n9",
+            "lab.yaml:6:24: this lab has no `n9`, expected a selector (leader,",
+        ),
         ("kill leader", "'cut leader,folower:1 n3'", "this lab has no `folower:1`"),
         ("lab thaw", "lab kill follower:3 follower:4", "this lab has no `follower:4`"),
         ("clock: frozen", "node: {who: boss}", "this lab has no `boss`"),
         ("clock: frozen", "node: {who: was:leeder}", "did you mean `was:leader`?"),
         ("checks:", "cheks:", "did you mean `checks`?"),
-        ("    do:", "   do:", "lab.yaml:7:4: did not find expected '-' indicator; this line is not indented as"),
+        (
+            "    do:",
+            "   do:",
+            "lab.yaml:7:4: did not find expected '-' indicator; this line is not indented as",
+        ),
         ("    do:", "\tdo:", "; blanks indent a line, and no tab"),
         ("points: 10", "points:10", "lab.yaml:5:5: could not find expected ':'; a key ends with"),
-        ("      - lab thaw", "      - {leader} thaw", "; a text with {braces}, a colon or other signs"),
+        (
+            "      - lab thaw",
+            "      - {leader} thaw",
+            "; a text with {braces}, a colon or other signs",
+        ),
         (
             "solve: [lab status]",
             "solve: [lab status]\n  - {id: one, points: 1, checks: [], do: [ls]}",
             "lab.yaml:4:9: two steps are called `one`",
         ),
-        ("clock: frozen", "process: {who: 'server9:/data/a', is: up}", "this lab has no `server9:/data/a`"),
+        (
+            "clock: frozen",
+            "process: {who: 'server9:/data/a', is: up}",
+            "this lab has no `server9:/data/a`",
+        ),
         ("clock: frozen", "file: {path: /mtn/a}", "nothing that this lab does makes `/mtn/a`"),
-        ("one_leader: {}\n", "seen: [{raft: {aksed: {}}}]\n", "no event has `aksed` here, expected one of"),
+        (
+            "one_leader: {}\n",
+            "seen: [{raft: {aksed: {}}}]\n",
+            "no event has `aksed` here, expected one of",
+        ),
         (
             "nodes, is: leader, answer: {node: leader}",
             "[a, b], is: c",
@@ -123,9 +160,17 @@ fn bad_texts_say_where_and_what() {
     for (good, bad, says) in [
         ("  one:", "  eins:", "zh-CN.yaml:3:3: there is no step `eins`, expected one of: one"),
         ("hints: [a, b, c]", "hints: []", "step `one` has no hint"),
-        ("do: [a, b]", "do: [a]", "zh-CN.yaml:3:3: step `one` has 1 texts under `do` for 2 commands"),
+        (
+            "do: [a, b]",
+            "do: [a]",
+            "zh-CN.yaml:3:3: step `one` has 1 texts under `do` for 2 commands",
+        ),
         ("goal: g", "gaol: g", "zh-CN.yaml:5:5: steps.one: unknown field `gaol`"),
-        ("goal: g", "goal: one: two", "zh-CN.yaml:5:14: mapping values are not allowed in this context; a text with"),
+        (
+            "goal: g",
+            "goal: one: two",
+            "zh-CN.yaml:5:14: mapping values are not allowed in this context; a text with",
+        ),
         ("goal: g", "goal: 'it's'", "an apostrophe between two others is written twice"),
         ("goal: g", "goal: '{键}'", "`{键}` stands for nothing"),
         ("goal: g", "goal: 'SET {kee}'", "zh-CN.yaml:5:16: `{kee}` stands for nothing"),
@@ -141,7 +186,11 @@ fn bad_texts_say_where_and_what() {
 #[test]
 fn lint_tells_by_its_exit_code() {
     let lint = |args: &[&str]| {
-        let out = Command::new(env!("CARGO_BIN_EXE_terrarium")).args(["lab", "lint"]).args(args).output().unwrap();
+        let out = Command::new(env!("CARGO_BIN_EXE_terrarium"))
+            .args(["lab", "lint"])
+            .args(args)
+            .output()
+            .unwrap();
         (out.status.code(), String::from_utf8(out.stderr).unwrap())
     };
     assert_eq!(lint(&[]), (Some(0), String::new()));
@@ -176,13 +225,22 @@ fn a_new_lab_works() {
         let folder = tempfile::tempdir().unwrap();
         let lab = |args: &[&str]| {
             let mut command = Command::new(env!("CARGO_BIN_EXE_terrarium"));
-            let out = command.arg("lab").args(args).env("LC_ALL", locale).current_dir(folder.path()).output().unwrap();
+            let out = command
+                .arg("lab")
+                .args(args)
+                .env("LC_ALL", locale)
+                .current_dir(folder.path())
+                .output()
+                .unwrap();
             assert!(out.status.success(), "{args:?}: {out:?}");
             String::from_utf8(out.stdout).unwrap()
         };
         lab(&["new", "mine"]);
         let said = lab(&["lint", "mine"]);
-        assert!(said.contains("2 steps, 100 points") && said.contains(&format!("no texts in {lacks}")), "{said}");
+        assert!(
+            said.contains("2 steps, 100 points") && said.contains(&format!("no texts in {lacks}")),
+            "{said}"
+        );
         assert_eq!(lab(&["test", "mine"]).matches(": ok").count(), 5);
     }
 }
@@ -190,7 +248,9 @@ fn a_new_lab_works() {
 /// Each example in the chapter on writing labs can be read, and every check and every event has one.
 #[test]
 fn the_chapter_on_writing_labs_is_true() {
-    let chapter = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-labs.md")).unwrap();
+    let chapter =
+        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-labs.md"))
+            .unwrap();
     let examples = |title: &str| -> Vec<String> {
         let (_, section) = chapter.split_once(&format!("\n## {title}\n")).unwrap();
         let blocks = section.split("\n## ").next().unwrap().split("```yaml\n").skip(1);
@@ -198,10 +258,12 @@ fn the_chapter_on_writing_labs_is_true() {
     };
     serde_yaml::from_str::<Vec<Action>>(&examples("Actions")[0]).unwrap();
     let checks: Vec<Check> = serde_yaml::from_str(&examples("Checks")[0]).unwrap();
-    let lacking = Kind::NAMES.iter().find(|name| checks.iter().all(|check| check.kind.name() != **name));
+    let lacking =
+        Kind::NAMES.iter().find(|name| checks.iter().all(|check| check.kind.name() != **name));
     assert_eq!(lacking, None, "a check without an example");
     let [questions @ .., facts] = &examples("Questions")[..] else { panic!("examples") };
-    singleton_map_recursive::deserialize::<Vec<Fact>, _>(serde_yaml::Deserializer::from_str(facts)).unwrap();
+    singleton_map_recursive::deserialize::<Vec<Fact>, _>(serde_yaml::Deserializer::from_str(facts))
+        .unwrap();
     let written = LAB.find("{id: who").unwrap()..LAB.find("    checks:").unwrap();
     for question in questions {
         let question = question.trim_end().replace('\n', "\n        ") + "\n";
@@ -214,14 +276,18 @@ fn the_chapter_on_writing_labs_is_true() {
     // The reader says which names there are.
     let names = |odd: &str| {
         let said = serde_yaml::from_str::<Pattern>(odd).unwrap_err().to_string();
-        let names = said.split("one of ").nth(1).unwrap().split(" at line").next().unwrap().to_owned();
+        let names =
+            said.split("one of ").nth(1).unwrap().split(" at line").next().unwrap().to_owned();
         names.split(", ").map(str::to_owned).collect::<Vec<_>>()
     };
     for family in names("{'?': {}}") {
         assert!(shown.iter().any(|event| event.get(&family).is_some()), "{family}");
         if ["process", "link", "raft", "union", "volume", "container"].contains(&family.as_str()) {
             for name in names(&format!("{{{family}: {{'?': {{}}}}}}")) {
-                assert!(shown.iter().any(|event| event[&family].get(&name).is_some()), "{family}: {name}");
+                assert!(
+                    shown.iter().any(|event| event[&family].get(&name).is_some()),
+                    "{family}: {name}"
+                );
             }
         }
     }
@@ -256,7 +322,9 @@ fn the_schema_is_as_strict_as_the_reader() {
     reader.sort_unstable();
     editor.sort_unstable();
     assert_eq!(reader, editor);
-    let valid = |text: &str| refusal(&schema, &schema, &serde_yaml::from_str(text).unwrap(), "lab").is_none();
+    let valid = |text: &str| {
+        refusal(&schema, &schema, &serde_yaml::from_str(text).unwrap(), "lab").is_none()
+    };
     assert!(valid(LAB));
     for (good, bad) in [
         ("points: 10", "point: 10"),
@@ -280,7 +348,9 @@ fn refusal(root: &Value, form: &Value, value: &Value, at: &str) -> Option<String
     }
     if let Some(forms) = form["anyOf"].as_array() {
         let all = forms.iter().map(|form| refusal(root, form, value, at));
-        return all.collect::<Option<Vec<_>>>().map(|all| format!("{at}: {value} fits none: {}", all.concat().len()));
+        return all
+            .collect::<Option<Vec<_>>>()
+            .map(|all| format!("{at}: {value} fits none: {}", all.concat().len()));
     }
     let wrong = |why: &str| Some(format!("{at}: {value} {why}"));
     let fits = |kind: &str| match kind {
@@ -314,7 +384,8 @@ fn refusal(root: &Value, form: &Value, value: &Value, at: &str) -> Option<String
     }
     let fields = value.as_object()?;
     let required = form["required"].as_array().cloned().unwrap_or_default();
-    if let Some(missing) = required.iter().find(|name| !fields.contains_key(name.as_str().unwrap())) {
+    if let Some(missing) = required.iter().find(|name| !fields.contains_key(name.as_str().unwrap()))
+    {
         return wrong(&format!("lacks {missing}"));
     }
     fields.iter().find_map(|(name, field)| {

@@ -8,12 +8,22 @@ use std::process::{Command, Stdio};
 /// Every step of every lab fails untouched, passes after its `solve`, and answers each listed mistake.
 #[test]
 fn every_lab_is_proved_by_machine() {
-    let out = Command::new(env!("CARGO_BIN_EXE_terrarium")).args(["lab", "test", "--json"]).output().unwrap();
+    let out = Command::new(env!("CARGO_BIN_EXE_terrarium"))
+        .args(["lab", "test", "--json"])
+        .output()
+        .unwrap();
     let said = String::from_utf8_lossy(&out.stdout);
-    let proofs: Vec<serde_json::Value> = said.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+    let proofs: Vec<serde_json::Value> =
+        said.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     let failed: Vec<_> = proofs.iter().filter(|proof| !proof["failed"].is_null()).collect();
-    assert!(failed.is_empty() && out.status.success(), "{failed:#?}\n{}", String::from_utf8_lossy(&out.stderr));
-    let solved = |lab: &str| proofs.iter().filter(|proof| proof["lab"] == lab && proof["case"] == "solve").count();
+    assert!(
+        failed.is_empty() && out.status.success(),
+        "{failed:#?}\n{}",
+        String::from_utf8_lossy(&out.stderr)
+    );
+    let solved = |lab: &str| {
+        proofs.iter().filter(|proof| proof["lab"] == lab && proof["case"] == "solve").count()
+    };
     assert_eq!((solved("raft-election-replication"), solved("raft-partition-safety")), (10, 5));
 }
 
@@ -35,14 +45,24 @@ fn a_person_does_the_first_step() {
 #[test]
 fn a_recorded_step_is_a_lab() {
     // Root works only where nobody else can come.
-    let closed = || tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().unwrap();
+    let closed =
+        || tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().unwrap();
     let (closed, home) = (closed(), closed());
     let folder = closed.path().join("work");
     std::fs::create_dir(&folder).unwrap();
     let terrarium = |args: &str, typed: &str| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_terrarium"));
-        command.args(args.split(' ')).current_dir(&folder).env("LC_ALL", "C.UTF-8").env("HOME", home.path());
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        command
+            .args(args.split(' '))
+            .current_dir(&folder)
+            .env("LC_ALL", "C.UTF-8")
+            .env("HOME", home.path());
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
         child.stdin.take().unwrap().write_all(typed.as_bytes()).unwrap();
         let out = child.wait_with_output().unwrap();
         assert!(
@@ -52,10 +72,16 @@ fn a_recorded_step_is_a_lab() {
             String::from_utf8_lossy(&out.stderr)
         );
     };
-    terrarium("lab record mine --nodes 3", "lab kill n9\nredis-cli -h n1 SET tea 5\nlab kill n1\nexit\n");
+    terrarium(
+        "lab record mine --nodes 3",
+        "lab kill n9\nredis-cli -h n1 SET tea 5\nlab kill n1\nexit\n",
+    );
     let lab = std::fs::read_to_string(folder.join("mine/lab.yaml")).unwrap();
     assert!(
-        lab.contains("SET tea 5") && lab.contains("is: down") && !lab.contains("n9") && !lab.contains("n1"),
+        lab.contains("SET tea 5")
+            && lab.contains("is: down")
+            && !lab.contains("n9")
+            && !lab.contains("n1"),
         "{lab}"
     );
     terrarium("lab test mine", "");

@@ -77,29 +77,41 @@ fn without_tests(source: &str) -> String {
 
 /// The lines of `source` in room `room` that break the table, as `crate::x` or the impure name.
 fn breaches(room: &str, source: &str) -> BTreeSet<String> {
-    let Some((_, allowed)) = ROOMS.iter().find(|(name, _)| *name == room) else { return BTreeSet::new() };
+    let Some((_, allowed)) = ROOMS.iter().find(|(name, _)| *name == room) else {
+        return BTreeSet::new();
+    };
     let own = room.split('/').next().unwrap_or(room);
     let source = without_tests(source);
-    let code: Vec<&str> = source.lines().map(str::trim_start).filter(|line| !line.starts_with("//")).collect();
+    let code: Vec<&str> =
+        source.lines().map(str::trim_start).filter(|line| !line.starts_with("//")).collect();
     let named = code.iter().flat_map(|line| line.split("crate::").skip(1)).map(|rest| {
-        let word = rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default();
+        let word =
+            rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default();
         word.to_string()
     });
-    let rooms: BTreeSet<&str> =
-        ROOMS.iter().map(|(name, _)| name.split('/').next().unwrap_or(name)).chain(["cli", "tools"]).collect();
+    let rooms: BTreeSet<&str> = ROOMS
+        .iter()
+        .map(|(name, _)| name.split('/').next().unwrap_or(name))
+        .chain(["cli", "tools"])
+        .collect();
     let mut found: BTreeSet<String> = named
-        .filter(|word| rooms.contains(word.as_str()) && word != own && !allowed.contains(&word.as_str()))
+        .filter(|word| {
+            rooms.contains(word.as_str()) && word != own && !allowed.contains(&word.as_str())
+        })
         .map(|word| format!("crate::{word}"))
         .collect();
     if PURE.contains(&room) {
         let text: String = code.iter().map(|line| format!("{line}\n")).collect();
-        found.extend(IMPURE.iter().filter(|name| names(&text, name)).map(|name| (*name).to_string()));
+        found.extend(
+            IMPURE.iter().filter(|name| names(&text, name)).map(|name| (*name).to_string()),
+        );
         found.extend(
             DRIVERS
                 .iter()
                 .filter_map(|driver| driver.strip_prefix(&format!("{room}/")))
                 .filter(|driver| {
-                    text.contains(&format!("crate::{room}::{driver}")) || text.contains(&format!("super::{driver}::"))
+                    text.contains(&format!("crate::{room}::{driver}"))
+                        || text.contains(&format!("super::{driver}::"))
                 })
                 .map(str::to_string),
         );
@@ -110,7 +122,8 @@ fn breaches(room: &str, source: &str) -> BTreeSet<String> {
 /// Whether `text` names a path that begins with `name`. A constant (`libc::EIO`) is a number and does nothing, nor does its name.
 fn names(text: &str, name: &str) -> bool {
     text.match_indices(name).any(|(at, _)| {
-        let before = text[..at].chars().next_back().is_some_and(|c| c.is_alphanumeric() || c == '_');
+        let before =
+            text[..at].chars().next_back().is_some_and(|c| c.is_alphanumeric() || c == '_');
         let rest = &text[at + name.len()..];
         let number = name == "libc::" && rest.starts_with(|c: char| c.is_uppercase() || c == '$');
         let constant = number || (name == "nix::" && rest.starts_with("errno::"));
@@ -156,7 +169,8 @@ fn the_map_names_files_that_exist() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let map = fs::read_to_string(root.join("docs/architecture.md")).unwrap();
     let path = Regex::new("`((?:src|tests|labs|assets|docs)/[^`]+)`").unwrap();
-    let named: BTreeSet<&str> = path.captures_iter(&map).map(|found| found.get(1).unwrap().as_str()).collect();
+    let named: BTreeSet<&str> =
+        path.captures_iter(&map).map(|found| found.get(1).unwrap().as_str()).collect();
     assert!(named.len() > 60, "the map names {} files", named.len());
     let missing: Vec<_> = named.into_iter().filter(|path| !root.join(path).exists()).collect();
     assert!(missing.is_empty(), "docs/architecture.md names what is not there: {missing:?}");
@@ -193,7 +207,11 @@ fn module(file: &str) -> &str {
 }
 
 /// The modules that a file's code names.
-fn modules_named<'a>(file: &str, source: &str, all: &BTreeMap<&'a str, String>) -> BTreeSet<&'a str> {
+fn modules_named<'a>(
+    file: &str,
+    source: &str,
+    all: &BTreeMap<&'a str, String>,
+) -> BTreeSet<&'a str> {
     let code = Regex::new("//.*").unwrap().replace_all(source, "");
     let mut paths = Vec::new();
     for used in Regex::new(r"(?-u:\b)use(?-u:\s+)([^;]+);").unwrap().captures_iter(&code) {
@@ -232,9 +250,11 @@ fn modules_named<'a>(file: &str, source: &str, all: &BTreeMap<&'a str, String>) 
 fn circles(all: &BTreeMap<&str, String>) -> Vec<String> {
     let named: BTreeMap<&str, BTreeSet<&str>> =
         all.iter().map(|(file, source)| (*file, modules_named(file, source, all))).collect();
-    let within = |inner: &str, outer: &str| outer.is_empty() || inner.starts_with(&format!("{outer}/"));
+    let within =
+        |inner: &str, outer: &str| outer.is_empty() || inner.starts_with(&format!("{outer}/"));
     let pairs = named.iter().flat_map(|(a, names)| names.iter().map(move |b| (*a, *b)));
-    let pairs = pairs.filter(|(a, b)| a < b && named[b].contains(a) && !within(a, b) && !within(b, a));
+    let pairs =
+        pairs.filter(|(a, b)| a < b && named[b].contains(a) && !within(a, b) && !within(b, a));
     pairs.map(|(a, b)| format!("{a} and {b}")).collect()
 }
 
@@ -246,7 +266,12 @@ fn no_two_files_import_each_other() {
     sources(&src, &mut files);
     let texts: Vec<(String, String)> = files
         .iter()
-        .map(|file| (file.strip_prefix(&src).unwrap().display().to_string(), fs::read_to_string(file).unwrap()))
+        .map(|file| {
+            (
+                file.strip_prefix(&src).unwrap().display().to_string(),
+                fs::read_to_string(file).unwrap(),
+            )
+        })
         .filter(|(file, _)| !file.contains("tests"))
         .collect();
     let all = texts.iter().map(|(file, source)| (module(file), without_tests(source))).collect();
@@ -259,16 +284,25 @@ fn no_two_files_import_each_other() {
 fn a_planted_circle_is_found() {
     let all = |b: &str| {
         let a = "use super::b::{self, Thing};".to_string();
-        BTreeMap::from([("x", "pub mod a;\nuse a::A;".to_string()), ("x/a", a), ("x/b", without_tests(b))])
+        BTreeMap::from([
+            ("x", "pub mod a;\nuse a::A;".to_string()),
+            ("x/a", a),
+            ("x/b", without_tests(b)),
+        ])
     };
-    for circle in
-        ["use super::{c::D, a::{self, A}};", "fn f() { crate::x::a::g() }", "#[cfg(test)]\nmod tests;\nuse super::a;"]
-    {
+    for circle in [
+        "use super::{c::D, a::{self, A}};",
+        "fn f() { crate::x::a::g() }",
+        "#[cfg(test)]\nmod tests;\nuse super::a;",
+    ] {
         assert_eq!(circles(&all(circle)), ["x/a and x/b"], "{circle}");
     }
-    for none in
-        ["use super::X;", "// see super::a", "#[cfg(test)]\nmod tests {\n    use super::super::a;\n}", "use std::a;"]
-    {
+    for none in [
+        "use super::X;",
+        "// see super::a",
+        "#[cfg(test)]\nmod tests {\n    use super::super::a;\n}",
+        "use std::a;",
+    ] {
         assert!(circles(&all(none)).is_empty(), "{none}");
     }
 }
@@ -284,10 +318,18 @@ fn a_planted_import_is_found() {
         ("tui", "use crate::keeper::Keeper;", Some("crate::keeper")),
         ("lab", "use crate::sandbox::world_folder;", Some("crate::sandbox")),
         ("sandbox", "use crate::raft::Role;", Some("crate::raft")),
-        ("raft/server", "use crate::raft::Role;\nuse crate::world::What;\nuse tokio::net::TcpStream;", None),
+        (
+            "raft/server",
+            "use crate::raft::Role;\nuse crate::world::What;\nuse tokio::net::TcpStream;",
+            None,
+        ),
         ("tui", "use crate::world::World;\nuse crate::lab::Step;", None),
         ("raft", "// see crate::world\nuse serde::Serialize;", None),
-        ("raft", "#[cfg(test)]\nmod tests {\n    use std::fs;\n}\nuse crate::world::Event;", Some("crate::world")),
+        (
+            "raft",
+            "#[cfg(test)]\nmod tests {\n    use std::fs;\n}\nuse crate::world::Event;",
+            Some("crate::world"),
+        ),
     ] {
         let found = breaches(room, source);
         assert_eq!(found.into_iter().next().as_deref(), breach, "{room}: {source}");

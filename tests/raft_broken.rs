@@ -44,7 +44,17 @@ impl Copy {
         let copy = Self(home.join("target/broken"));
         let _ = fs::remove_dir_all(&copy.0);
         fs::create_dir_all(&copy.0).expect("a folder");
-        let parts = ["Cargo.toml", "Cargo.lock", "build.rs", "src", "tests", "benches", "assets", "labs", "docs"];
+        let parts = [
+            "Cargo.toml",
+            "Cargo.lock",
+            "build.rs",
+            "src",
+            "tests",
+            "benches",
+            "assets",
+            "labs",
+            "docs",
+        ];
         for part in parts {
             let status = Command::new("cp").arg("-a").arg(home.join(part)).arg(&copy.0).status();
             assert!(status.is_ok_and(|status| status.success()), "copying {part}");
@@ -56,12 +66,22 @@ impl Copy {
     fn break_all(&self) {
         let home = Path::new(env!("CARGO_MANIFEST_DIR"));
         let mut files = std::collections::BTreeMap::new();
-        let read = |file: &str| fs::read_to_string(home.join("src").join(file)).expect("a file of the source");
+        let read = |file: &str| {
+            fs::read_to_string(home.join("src").join(file)).expect("a file of the source")
+        };
         for (number, variant) in VARIANTS.iter().enumerate() {
             for (file, sound, broken) in variant.edits {
                 let text = files.entry(*file).or_insert_with(|| read(file));
-                assert_eq!(text.matches(sound).count(), 1, "{}: `{sound}` must be once in {file}", variant.name);
-                *text = text.replace(sound, &format!("if crate::broken({number}) {{ {broken} }} else {{ {sound} }}"));
+                assert_eq!(
+                    text.matches(sound).count(),
+                    1,
+                    "{}: `{sound}` must be once in {file}",
+                    variant.name
+                );
+                *text = text.replace(
+                    sound,
+                    &format!("if crate::broken({number}) {{ {broken} }} else {{ {sound} }}"),
+                );
             }
         }
         files.insert("lib.rs", read("lib.rs") + SWITCH);
@@ -73,12 +93,19 @@ impl Copy {
     /// Builds the tests; gives their program.
     fn build(&self) -> PathBuf {
         let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["test", "--no-run", "--test", "raft", "--message-format", "json"]).current_dir(&self.0);
+        cargo
+            .args(["test", "--no-run", "--test", "raft", "--message-format", "json"])
+            .current_dir(&self.0);
         let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("target");
-        let output = cargo.env("CARGO_TARGET_DIR", target).stderr(Stdio::inherit()).output().expect("cargo runs");
+        let output = cargo
+            .env("CARGO_TARGET_DIR", target)
+            .stderr(Stdio::inherit())
+            .output()
+            .expect("cargo runs");
         assert!(output.status.success(), "the copy must compile");
         let text = String::from_utf8_lossy(&output.stdout);
-        let messages = text.lines().filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
+        let messages =
+            text.lines().filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
         let program = messages
             .filter(|m| m["target"]["name"] == "raft")
             .find_map(|m| m["executable"].as_str().map(PathBuf::from));
@@ -91,11 +118,16 @@ impl Copy {
 fn catches(program: &Path, proof: &str, number: usize) -> bool {
     let mut command = Command::new(program);
     command.args([&format!("{proof}::"), "--test-threads", "2"]).env("BROKEN", number.to_string());
-    let mut tests = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the tests run");
-    let mut lines = BufReader::new(tests.stdout.take().expect("a pipe")).lines().map_while(Result::ok);
+    let mut tests =
+        command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the tests run");
+    let mut lines =
+        BufReader::new(tests.stdout.take().expect("a pipe")).lines().map_while(Result::ok);
     let (tell, passed) = channel();
-    let mut verdict = move || lines.find(|line| line.ends_with("FAILED") || line.starts_with("test result"));
-    std::thread::spawn(move || tell.send(verdict().is_some_and(|line| line.starts_with("test result: ok"))));
+    let mut verdict =
+        move || lines.find(|line| line.ends_with("FAILED") || line.starts_with("test result"));
+    std::thread::spawn(move || {
+        tell.send(verdict().is_some_and(|line| line.starts_with("test result: ok")))
+    });
     let passed = passed.recv_timeout(HANGS).unwrap_or(false);
     let _ = tests.kill();
     tests.wait().expect("a child");
@@ -110,12 +142,20 @@ fn every_variant_is_caught() {
     copy.break_all();
     let program = copy.build();
     for proof in PROOFS {
-        assert!(!catches(&program, proof, VARIANTS.len()), "{proof} must pass when nothing is broken");
+        assert!(
+            !catches(&program, proof, VARIANTS.len()),
+            "{proof} must pass when nothing is broken"
+        );
     }
     let (mut once, mut twice) = (0, 0);
     for (number, variant) in VARIANTS.iter().enumerate() {
-        let by: Vec<&str> = PROOFS.into_iter().filter(|proof| catches(&program, proof, number)).take(2).collect();
-        println!("{:60} {}", variant.name, if by.is_empty() { "NOT CAUGHT".into() } else { by.join(", ") });
+        let by: Vec<&str> =
+            PROOFS.into_iter().filter(|proof| catches(&program, proof, number)).take(2).collect();
+        println!(
+            "{:60} {}",
+            variant.name,
+            if by.is_empty() { "NOT CAUGHT".into() } else { by.join(", ") }
+        );
         once += usize::from(!by.is_empty());
         twice += usize::from(by.len() > 1);
     }

@@ -59,7 +59,10 @@ fn no_acknowledged_write_is_lost_when_leaders_are_killed() {
     check_values(&cluster, &tally);
     (0..3).for_each(|i| cluster.kill(i));
     let entries = |i| cluster.saved_log(i)["entries"].clone();
-    assert!(entries(0).as_array().is_some_and(|all| all.len() >= WRITES), "the log holds all writes");
+    assert!(
+        entries(0).as_array().is_some_and(|all| all.len() >= WRITES),
+        "the log holds all writes"
+    );
     assert_eq!(entries(0), entries(1), "n1's and n2's logs");
     assert_eq!(entries(1), entries(2), "n2's and n3's logs");
 }
@@ -94,7 +97,9 @@ fn check_values(cluster: &Cluster, tally: &Tally) {
         let value = line.call(&["GET", &format!("k{i}")]).expect("a reply");
         assert_eq!(value, text(&format!("v{i}")), "SET k{i} was acknowledged");
     }
-    let Ok(BytesFrame::BulkString(counter)) = line.call(&["GET", "counter"]) else { panic!("there is a counter") };
+    let Ok(BytesFrame::BulkString(counter)) = line.call(&["GET", "counter"]) else {
+        panic!("there is a counter")
+    };
     let counter: i64 = String::from_utf8_lossy(&counter).parse().expect("a number");
     let (counted, unknown) = (tally.counted.load(SeqCst), tally.unknown.load(SeqCst));
     assert!(
@@ -113,10 +118,19 @@ fn any_node_answers_for_all() {
         assert_eq!(line.call(&["INCR", "n"]).ok(), Some(BytesFrame::Integer(i as i64 + 1)));
     }
     for line in &mut lines {
-        assert_eq!(line.call(&["GET", "n"]).ok(), Some(text("3")), "a read sees every write before it");
+        assert_eq!(
+            line.call(&["GET", "n"]).ok(),
+            Some(text("3")),
+            "a read sees every write before it"
+        );
         assert_eq!(line.call(&["GET", "missing"]).ok(), Some(BytesFrame::Null));
-        for words in [&["APPEND", "log", "a"][..], &["APPEND", "log", "b"], &["GET", "log"], &["PING"], &["DEL", "log"]]
-        {
+        for words in [
+            &["APPEND", "log", "a"][..],
+            &["APPEND", "log", "b"],
+            &["GET", "log"],
+            &["PING"],
+            &["DEL", "log"],
+        ] {
             line.send(words).expect("it is up");
         }
         let replies: Vec<_> = (0..5).map(|_| line.receive().expect("a reply")).collect();
@@ -141,7 +155,10 @@ fn without_a_majority_a_client_gets_an_error() {
     let mut line = Client::connect(cluster.client_address((leader + 2) % 3)).expect("it is up");
     for words in [&["SET", "x", "5"][..], &["GET", "x"]] {
         let reply = line.call(words).expect("a reply");
-        assert!(matches!(&reply, BytesFrame::Error(text) if text.starts_with("CLUSTERDOWN")), "{reply:?}");
+        assert!(
+            matches!(&reply, BytesFrame::Error(text) if text.starts_with("CLUSTERDOWN")),
+            "{reply:?}"
+        );
     }
 }
 
@@ -194,7 +211,10 @@ fn a_node_that_was_away_for_long_gets_a_snapshot() {
     }
     let logs: Vec<_> = (0..3).map(|i| cluster.saved_log(i)).collect();
     for log in &logs[1..] {
-        assert_eq!((&log["snapshot"], &log["entries"]), (&logs[0]["snapshot"], &logs[0]["entries"]));
+        assert_eq!(
+            (&log["snapshot"], &log["entries"]),
+            (&logs[0]["snapshot"], &logs[0]["entries"])
+        );
     }
     (0..3).for_each(|i| cluster.start_node(i));
     let leader = cluster.leader();
@@ -214,8 +234,14 @@ fn large_values() {
     assert_eq!(line.call(&["GET", "b"]).ok(), Some(text(&value)));
     assert_eq!(line.call(&["APPEND", "a", &value]).ok(), Some(BytesFrame::Integer(10 << 20)));
     match line.call(&["GET", "a"]).expect("a reply") {
-        BytesFrame::Error(text) => assert!(text.contains("too large"), "what is forwarded has its bound: {text}"),
-        whole => assert_eq!(whole, text(&value.repeat(2)), "this node leads meanwhile: nothing is forwarded"),
+        BytesFrame::Error(text) => {
+            assert!(text.contains("too large"), "what is forwarded has its bound: {text}")
+        }
+        whole => assert_eq!(
+            whole,
+            text(&value.repeat(2)),
+            "this node leads meanwhile: nothing is forwarded"
+        ),
     }
     let refused = line.call(&["SET", "c", &"v".repeat((8 << 20) - 3)]).expect("a reply");
     assert!(matches!(&refused, BytesFrame::Error(text) if text.contains("8388608")), "{refused:?}");
@@ -236,8 +262,12 @@ fn a_frozen_clock_goes_tick_by_tick() {
         assert_eq!(keeper.ask(Ask::Tick(None)), Ok(serde_json::Value::Null));
         ticks += 1;
     }
-    assert!((15..=30).contains(&ticks), "the paper's election timeout is 150 to 300 ms, not {ticks} ticks");
-    let stands = |keeper: &mut Keeper| keeper.ask(words("status")).expect("a status")["term"].clone();
+    assert!(
+        (15..=30).contains(&ticks),
+        "the paper's election timeout is 150 to 300 ms, not {ticks} ticks"
+    );
+    let stands =
+        |keeper: &mut Keeper| keeper.ask(words("status")).expect("a status")["term"].clone();
     assert_eq!(stands(&mut keeper), 1);
     assert_eq!(keeper.ask(Ask::Freeze(false)), Ok(serde_json::Value::Null));
     wait_for("a second candidacy", || (stands(&mut keeper) != 1).then_some(()));
@@ -248,7 +278,8 @@ fn a_frozen_clock_goes_tick_by_tick() {
 #[test]
 fn a_write_is_told_from_cause_to_effect() {
     let mut cluster = Cluster::new(3);
-    let mut keepers: Vec<Keeper> = (0..3).map(|i| Keeper::listen(&cluster.keeper_socket(i))).collect();
+    let mut keepers: Vec<Keeper> =
+        (0..3).map(|i| Keeper::listen(&cluster.keeper_socket(i))).collect();
     for (i, keeper) in keepers.iter_mut().enumerate() {
         cluster.start_node(i);
         keeper.accept(&cluster.names[i]);
@@ -259,33 +290,54 @@ fn a_write_is_told_from_cause_to_effect() {
     assert_eq!(line.call(&["SET", "x", "5"]).ok(), Some(ok()));
     let events = wait_for("the answer's event", || {
         let events = keepers[leader].events();
-        let told = events.iter().any(|e| matches!(raft(e), Some(RaftEvent::Answered { text, .. }) if text == "OK"));
+        let told = events
+            .iter()
+            .any(|e| matches!(raft(e), Some(RaftEvent::Answered { text, .. }) if text == "OK"));
         told.then_some(events)
     });
     let position = |what: &str, is: &dyn Fn(&RaftEvent) -> bool| {
-        events.iter().position(|e| raft(e).is_some_and(is)).unwrap_or_else(|| panic!("no event of {what}"))
+        events
+            .iter()
+            .position(|e| raft(e).is_some_and(is))
+            .unwrap_or_else(|| panic!("no event of {what}"))
     };
-    let won = position("the election", &|h| matches!(h, RaftEvent::State { role: Role::Leader, .. }));
-    let asked = position("the request", &|h| matches!(h, RaftEvent::Asked { text, .. } if text == "SET x 5"));
+    let won =
+        position("the election", &|h| matches!(h, RaftEvent::State { role: Role::Leader, .. }));
+    let asked = position(
+        "the request",
+        &|h| matches!(h, RaftEvent::Asked { text, .. } if text == "SET x 5"),
+    );
     let has_it = |h: &RaftEvent| matches!(h, RaftEvent::Appended { entries } if entries[0].text == "SET x 5");
     let appended = position("the entry", &has_it);
     let answered = position("the answer", &|h| matches!(h, RaftEvent::Answered { .. }));
     assert!(won < asked && asked < appended && appended < answered);
-    assert_eq!(events[appended].cause.as_ref(), Some(&events[asked].id), "the request caused the entry");
+    assert_eq!(
+        events[appended].cause.as_ref(),
+        Some(&events[asked].id),
+        "the request caused the entry"
+    );
     let follower = wait_for("the entry at a follower", || {
         keepers[(leader + 1) % 3].events().into_iter().find(|e| raft(e).is_some_and(has_it))
     });
     let message = follower.cause.expect("a message caused it");
-    assert!(message.starts_with(&format!("{}#", cluster.names[leader])), "{message} is the leader's");
+    assert!(
+        message.starts_with(&format!("{}#", cluster.names[leader])),
+        "{message} is the leader's"
+    );
     let log = keepers[leader].ask(words("log")).expect("a log");
-    assert!(log["entries"].as_array().is_some_and(|entries| entries.iter().any(|e| e["text"] == "SET x 5")));
+    assert!(
+        log["entries"]
+            .as_array()
+            .is_some_and(|entries| entries.iter().any(|e| e["text"] == "SET x 5"))
+    );
 }
 
 /// Nodes are led onto the switch and back while clients write: no message of consequence is lost, everybody is answered.
 #[test]
 fn a_new_way_to_a_peer_loses_nothing() {
     let mut cluster = Cluster::new(3);
-    let mut keepers: Vec<Keeper> = (0..3).map(|i| Keeper::listen(&cluster.keeper_socket(i))).collect();
+    let mut keepers: Vec<Keeper> =
+        (0..3).map(|i| Keeper::listen(&cluster.keeper_socket(i))).collect();
     (0..3).for_each(|i| cluster.start_node(i));
     keepers.iter_mut().zip(&cluster.names).for_each(|(keeper, name)| keeper.accept(name));
     let leader = cluster.leader();
@@ -301,7 +353,11 @@ fn a_new_way_to_a_peer_loses_nothing() {
         for i in 1..=20 {
             assert_eq!(line.call(&["INCR", "n"]).ok(), Some(BytesFrame::Integer(round * 20 + i)));
         }
-        assert_eq!(switch.bytes() > before, via.is_some(), "round {round}: the way is the one that was asked for");
+        assert_eq!(
+            switch.bytes() > before,
+            via.is_some(),
+            "round {round}: the way is the one that was asked for"
+        );
     }
     let state = keepers[leader].ask(words("status")).expect("a status");
     assert_eq!(state["role"], "leader", "nobody had reason to stand for election");
@@ -318,8 +374,10 @@ fn clients_see_one_copy_through_a_storm() {
     let program = std::env::current_exe().expect("this program");
     std::fs::copy(program, home.work().join("storm")).expect("a copy where the world sees it");
     let mut world = home.terrarium(["run", "--nodes", "5", "--", "./storm"]);
-    let output =
-        world.args(["--exact", "clients_see_one_copy_through_a_storm", "--nocapture"]).output().expect("it runs");
+    let output = world
+        .args(["--exact", "clients_see_one_copy_through_a_storm", "--nocapture"])
+        .output()
+        .expect("it runs");
     println!("{}", common::out(&output));
     assert!(output.status.success(), "{}{}", common::out(&output), common::err(&output));
 }

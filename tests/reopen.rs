@@ -47,7 +47,10 @@ fn is_over(home: &Home) -> bool {
 
 /// What a script says in the world that is opened again.
 fn again(home: &Home, script: &str) -> String {
-    let output = home.terrarium(["run", "--world", &world(home), "--", "sh", "-c", script]).output().unwrap();
+    let output = home
+        .terrarium(["run", "--world", &world(home), "--", "sh", "-c", script])
+        .output()
+        .unwrap();
     out(&output) + &err(&output)
 }
 
@@ -56,12 +59,13 @@ fn again(home: &Home, script: &str) -> String {
 fn nodes() {
     for who in everybody() {
         let home = Home::of(who);
-        let script =
-            "lab nodes 3; until lab client n1 SET x 5; do sleep 0.1; done; lab kill n2; lab pause n3; lab cut n1 n3";
+        let script = "lab nodes 3; until lab client n1 SET x 5; do sleep 0.1; done; lab kill n2; lab pause n3; lab cut n1 n3";
         die(&home, begin(&home, script));
         let said = again(&home, "lab status; lab log n1 | tail -1");
         let line = |start: &str| {
-            said.lines().find(|line| line.starts_with(start)).unwrap_or_else(|| panic!("{who:?} {start}: {said}"))
+            said.lines()
+                .find(|line| line.starts_with(start))
+                .unwrap_or_else(|| panic!("{who:?} {start}: {said}"))
         };
         assert!(line("n2").contains("down") && line("n3").contains("paused"), "{who:?}: {said}");
         assert!(line("link n1 <> n3").contains("cut"), "{who:?}: {said}");
@@ -93,14 +97,17 @@ fn a_volume_with_a_dead_brick() {
     for who in everybody() {
         let home = Home::of(who);
         let dead = "mkdir /mnt/dead; mount -t glusterfs server1:/gv0 /mnt/dead; lab kill mount:/mnt/dead; lab status";
-        let script = format!("{VOLUME}; {dead}; lab kill server2:/data/brick1/gv0; echo two > /mnt/gv0/file");
+        let script = format!(
+            "{VOLUME}; {dead}; lab kill server2:/data/brick1/gv0; echo two > /mnt/gv0/file"
+        );
         die(&home, begin(&home, &script));
         let said = again(
             &home,
             "LC_ALL=C ls /mnt/dead 2>&1 | grep -o 'not connected'; gluster pool list | grep -c Connected; cat /mnt/gv0/file; lab on server2 cat /data/brick1/gv0/file; \
              gluster volume status gv0 | awk '/^Brick/ {print $2, $(NF-1)}'; lab on server3 cat /data/brick1/gv0/file",
         );
-        let bricks = "server1:/data/brick1/gv0 Y\nserver2:/data/brick1/gv0 N\nserver3:/data/brick1/gv0 Y\n";
+        let bricks =
+            "server1:/data/brick1/gv0 Y\nserver2:/data/brick1/gv0 N\nserver3:/data/brick1/gv0 Y\n";
         assert_eq!(said, format!("not connected\n3\ntwo\none\n{bricks}two\n"), "{who:?}");
         let healed = "gluster volume start gv0 force > /dev/null; \
                       until [ $(lab on server2 cat /data/brick1/gv0/file) = two ]; do sleep 0.1; done; echo healed";
@@ -140,8 +147,15 @@ fn a_container() {
              lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv; until lab status | grep -q '/srv fuse.glusterfs'; do sleep 0.1; done"
         );
         die(&home, begin(&home, &script));
-        let said = again(&home, "lxc-ls --running; lxc-attach -n web -- cat /home/own /mnt/gv0/file /srv/file");
-        assert_eq!(said.split_whitespace().collect::<Vec<_>>(), ["web", "kept", "one", "one"], "{who:?}: {said}");
+        let said = again(
+            &home,
+            "lxc-ls --running; lxc-attach -n web -- cat /home/own /mnt/gv0/file /srv/file",
+        );
+        assert_eq!(
+            said.split_whitespace().collect::<Vec<_>>(),
+            ["web", "kept", "one", "one"],
+            "{who:?}: {said}"
+        );
     }
 }
 
@@ -166,7 +180,8 @@ done"#;
 
 /// The state after so much was done.
 fn state(done: usize) -> &'static str {
-    ["union down, brick up", "union up, brick up", "union up, brick down", "union up, brick up"][done % 4]
+    ["union down, brick up", "union up, brick up", "union up, brick down", "union up, brick up"]
+        [done % 4]
 }
 
 /// Left at any moment, in any way, a world comes back as it was after the last thing that was done, or the one that was being
@@ -180,7 +195,8 @@ fn any_moment() {
         let file = |name: &str| home.work().join(name);
         let mut done = 0;
         for turn in 0..times {
-            let mut command = home.terrarium(["run", "--world", &world(&home), "--", "sh", "-c", RESTLESS]);
+            let mut command =
+                home.terrarium(["run", "--world", &world(&home), "--", "sh", "-c", RESTLESS]);
             let mut child = Helper(command.stdout(Stdio::null()).spawn().unwrap());
             wait_until("the world is back", || {
                 assert_eq!(child.0.try_wait().unwrap(), None, "{who:?}: it does not open");

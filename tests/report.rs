@@ -58,7 +58,8 @@ impl Class {
         let class = Self(tempfile::tempdir().unwrap());
         let lab = class.path("labs/lab");
         std::fs::create_dir_all(&lab).unwrap();
-        for (name, text) in [("lab.yaml", LAB), ("en.yaml", TEXTS), ("zh-CN.yaml", "title: 实验")] {
+        for (name, text) in [("lab.yaml", LAB), ("en.yaml", TEXTS), ("zh-CN.yaml", "title: 实验")]
+        {
             std::fs::write(lab.join(name), text).unwrap();
         }
         class
@@ -70,22 +71,30 @@ impl Class {
 
     /// Writes a file of the hand-in with this text in it.
     fn hand_in(&self, name: &str, text: &str) {
-        std::fs::write(self.path(name), hand_in::page_with("<html></html>\n", text).unwrap()).unwrap();
+        std::fs::write(self.path(name), hand_in::page_with("<html></html>\n", text).unwrap())
+            .unwrap();
     }
 
     fn terrarium(&self, args: &[&str]) -> Output {
         let mut command = Command::new(env!("CARGO_BIN_EXE_terrarium"));
         command.args(args).current_dir(self.0.path()).env("TERRARIUM_LABS", self.path("labs"));
-        command.env("XDG_STATE_HOME", self.path("state")).env("HOME", self.0.path()).env("LC_ALL", "C.UTF-8");
+        command
+            .env("XDG_STATE_HOME", self.path("state"))
+            .env("HOME", self.0.path())
+            .env("LC_ALL", "C.UTF-8");
         command.output().unwrap()
     }
 
     /// File → its grade.
     fn grades(&self) -> BTreeMap<String, Value> {
-        let files =
-            std::fs::read_dir(self.0.path()).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
+        let files = std::fs::read_dir(self.0.path())
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap());
         let files: Vec<String> = files.filter(|name| name.ends_with(".html")).collect();
-        let args: Vec<&str> = ["grade", "--course", KEY].into_iter().chain(files.iter().map(String::as_str)).collect();
+        let args: Vec<&str> = ["grade", "--course", KEY]
+            .into_iter()
+            .chain(files.iter().map(String::as_str))
+            .collect();
         let output = self.terrarium(&args);
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         let lines = String::from_utf8(output.stdout).unwrap();
@@ -105,7 +114,13 @@ fn value(class: &Class, seed: u64) -> String {
 }
 
 fn typed(line: &str, output: &str) -> What {
-    What::Typed { line: line.into(), folder: "/".into(), status: 0, output: output.into(), began: 0 }
+    What::Typed {
+        line: line.into(),
+        folder: "/".into(),
+        status: 0,
+        output: output.into(),
+        began: 0,
+    }
 }
 
 /// What a student did, at a pace of their own.
@@ -126,9 +141,10 @@ fn book_of(class: &Class, seed: u64) -> String {
     let events: Vec<_> = events.collect();
     let lines = [("cat /x".to_owned(), Ok(Shelled { output: value, status: 0 }))].into();
     let mut text = String::new();
-    for (step, events, heard) in
-        [("write", events, Heard::default()), ("read", Vec::new(), Heard { lines, ..Heard::default() })]
-    {
+    for (step, events, heard) in [
+        ("write", events, Heard::default()),
+        ("read", Vec::new(), Heard { lines, ..Heard::default() }),
+    ] {
         // First said wrongly, and answered anew when it had come out.
         let answer = Answered { choice: "tea".into(), before: vec!["rice".into()] };
         let truth = Truth { choice: "tea".into(), evidence: Message::default(), plain: false };
@@ -141,7 +157,14 @@ fn book_of(class: &Class, seed: u64) -> String {
             begun: Some((1, 1)),
             ..StepRecord::default()
         };
-        let page = Page { lab: "lab".into(), step: step.into(), edition: edition.clone(), seed, record, evidence };
+        let page = Page {
+            lab: "lab".into(),
+            step: step.into(),
+            edition: edition.clone(),
+            seed,
+            record,
+            evidence,
+        };
         text += &sealed_log::seal(&text, &page).unwrap();
     }
     text
@@ -158,7 +181,11 @@ fn changed(book: &str, change: impl Fn(&mut Page)) -> String {
 }
 
 fn cover(number: &str) -> Cover {
-    let student = Student { seed: seed_of(KEY, number), number: number.into(), name: format!("Student {number}") };
+    let student = Student {
+        seed: seed_of(KEY, number),
+        number: number.into(),
+        name: format!("Student {number}"),
+    };
     Cover { student, lang: Lang::En, made: 1_790_000_000, ..Cover::default() }
 }
 
@@ -167,7 +194,12 @@ fn honest(class: &Class, number: &str) -> String {
 }
 
 fn doubts(grade: &Value) -> Vec<&str> {
-    grade["doubts"].as_array().unwrap().iter().map(|doubt| doubt["doubt"].as_str().unwrap()).collect()
+    grade["doubts"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|doubt| doubt["doubt"].as_str().unwrap())
+        .collect()
 }
 
 /// A hundred hand-ins: each kind of forgery is found, and nobody who was honest is accused.
@@ -179,7 +211,10 @@ fn forged_and_copied_hand_ins_are_found_and_no_honest_one_is() {
     }
     // A page is changed and nothing else: its seal breaks.
     let text = honest(&class, "90");
-    class.hand_in("90.html", &text.replacen("\"passed_at\":1790000000", "\"passed_at\":1790000001", 1));
+    class.hand_in(
+        "90.html",
+        &text.replacen("\"passed_at\":1790000000", "\"passed_at\":1790000001", 1),
+    );
     // Evidence without what it should show, sealed anew.
     let emptied = |number: &str| {
         let seed = seed_of(KEY, number);
@@ -190,9 +225,15 @@ fn forged_and_copied_hand_ins_are_found_and_no_honest_one_is() {
     let other = changed(&emptied("191"), |page| page.edition = "before".into());
     class.hand_in("191.html", &hand_in::text(&other, &cover("191")).unwrap());
     // Somebody else's book under one's own cover.
-    class.hand_in("92.html", &hand_in::text(&book_of(&class, seed_of(KEY, "7")), &cover("92")).unwrap());
+    class.hand_in(
+        "92.html",
+        &hand_in::text(&book_of(&class, seed_of(KEY, "7")), &cover("92")).unwrap(),
+    );
     // The book of somebody who hands in nothing here; and one's own of last year.
-    class.hand_in("93.html", &hand_in::text(&book_of(&class, seed_of(KEY, "555")), &cover("93")).unwrap());
+    class.hand_in(
+        "93.html",
+        &hand_in::text(&book_of(&class, seed_of(KEY, "555")), &cover("93")).unwrap(),
+    );
     let later = Cover { made: cover("89").made + 365 * 86400, ..cover("89") };
     class.hand_in("89.html", &hand_in::text(&book_of(&class, seed_of(KEY, "89")), &later).unwrap());
     // The page alone is changed; platforms may write its line ends anew.
@@ -206,7 +247,10 @@ fn forged_and_copied_hand_ins_are_found_and_no_honest_one_is() {
     class.hand_in("96.html", &hand_in::text(&book_of(&class, 5), &cover("96")).unwrap());
     class.hand_in("97.html", &honest(&class, "97"));
     let later = Cover { made: cover("97").made + 1, ..cover("97") };
-    class.hand_in("97-again.html", &hand_in::text(&book_of(&class, seed_of(KEY, "97")), &later).unwrap());
+    class.hand_in(
+        "97-again.html",
+        &hand_in::text(&book_of(&class, seed_of(KEY, "97")), &later).unwrap(),
+    );
     // The very same file once more, under other names; and an honest one that was renamed.
     class.hand_in("6-final.html", &honest(&class, "6"));
     std::fs::copy(class.path("32.html"), class.path("mine.html")).unwrap();
@@ -229,11 +273,16 @@ fn forged_and_copied_hand_ins_are_found_and_no_honest_one_is() {
     // name edited in the evidence.
     let page = |who: &str| format!("<dd>{who}</dd><dd>12</dd>\n");
     let text = honest(&class, "98");
-    std::fs::write(class.path("12x.html"), hand_in::page_with(&page("Student 98"), &text).unwrap()).unwrap();
+    std::fs::write(class.path("12x.html"), hand_in::page_with(&page("Student 98"), &text).unwrap())
+        .unwrap();
     // A forged page does not take the place of the true one.
     let text = honest(&class, "102");
     class.hand_in("102.html", &text);
-    std::fs::write(class.path("z102.html"), hand_in::page_with(&page("Student 98"), &text).unwrap()).unwrap();
+    std::fs::write(
+        class.path("z102.html"),
+        hand_in::page_with(&page("Student 98"), &text).unwrap(),
+    )
+    .unwrap();
     class.hand_in("891.html", &honest(&class, "890").replacen("Student 890", "Student 1", 1));
 
     let grades = class.grades();
@@ -252,16 +301,20 @@ fn forged_and_copied_hand_ins_are_found_and_no_honest_one_is() {
             "12x.html" => (&["says"], 100.0),
             "891.html" => (&["edited"], 100.0),
             "96.html" => (&["before"], 100.0),
-            "cut.html" | "other.html" | "packed.html" | "empty.html" | "bomb.html" | "no-cover.html" => {
-                (&["unreadable"], 0.0)
-            }
+            "cut.html" | "other.html" | "packed.html" | "empty.html" | "bomb.html"
+            | "no-cover.html" => (&["unreadable"], 0.0),
             _ => (&[], 100.0),
         };
         // Where a person has to decide there are none, in the steps neither; what it would give is told.
-        let is_open = ["copied", "seed", "says", "edition", "unreadable"].contains(found.first().unwrap_or(&""));
+        let is_open = ["copied", "seed", "says", "edition", "unreadable"]
+            .contains(found.first().unwrap_or(&""));
         let given = [&grade["points"], &grade["if_own"]].map(Value::as_f64);
         let unreadable = found == ["unreadable"];
-        let expected_points = if is_open { [None, Some(points).filter(|_| !unreadable)] } else { [Some(points), None] };
+        let expected_points = if is_open {
+            [None, Some(points).filter(|_| !unreadable)]
+        } else {
+            [Some(points), None]
+        };
         assert_eq!((found.as_slice(), given), (expected, expected_points), "{file}: {grade:#}");
         assert_eq!(grade["steps"].as_array().unwrap().is_empty(), is_open, "{file}");
     }
@@ -281,7 +334,10 @@ fn a_student_is_one_wherever_the_files_lie() {
     let quote = "Two leaders, but in different terms: what is promised is one leader a term, and not that only one believes it.";
     let seed = |number| seed_of(KEY, number);
     let slip = changed(&book_of(&class, seed("12")), |page| {
-        page.evidence.events.iter_mut().for_each(|event| Arc::make_mut(event).at += event.seq * event.seq * 1000);
+        page.evidence
+            .events
+            .iter_mut()
+            .for_each(|event| Arc::make_mut(event).at += event.seq * event.seq * 1000);
     });
     let books = [
         ("11", "Ann Wu", book_of(&class, seed("11"))),
@@ -311,7 +367,13 @@ fn a_student_is_one_wherever_the_files_lie() {
             let student = Student { name: (*name).into(), ..cover(number).student };
             let words = [("lab".to_owned(), quote.to_owned())];
             let words = words.into_iter().filter(|_| ["11", "12"].contains(number)).collect();
-            write(name, number, Some(&hand_in::text(book, &Cover { student, made, words, ..cover(number) }).unwrap()));
+            write(
+                name,
+                number,
+                Some(
+                    &hand_in::text(book, &Cover { student, made, words, ..cover(number) }).unwrap(),
+                ),
+            );
         }
         write("Cut Off", "16", None);
     };
@@ -329,18 +391,32 @@ fn a_student_is_one_wherever_the_files_lie() {
     std::fs::create_dir(class.path("inbox/mail")).unwrap();
     std::fs::write(class.path("inbox/mail/submissions.zip"), &packed).unwrap();
     std::fs::write(class.path("inbox/marks.csv"), "written here").unwrap();
-    let expected = ["11 Ann Wu 100", "12 Li Hua 100", "13 李华 ", "14 Ben ", "15 Dev ", "15 Eva ", "16 Cut Off "]
-        .map(str::to_owned);
+    let expected = [
+        "11 Ann Wu 100",
+        "12 Li Hua 100",
+        "13 李华 ",
+        "14 Ben ",
+        "15 Dev ",
+        "15 Eva ",
+        "16 Cut Off ",
+    ]
+    .map(str::to_owned);
     assert_eq!([once, rows()], [expected.to_vec(), expected.to_vec()]);
     // Another's file as it is, and a later and worse version of it: Ann's own counts, and who handed in hers has a row, without points.
     let given = class.path("inbox/later/Gus_8_assignsubmission_file_");
     std::fs::create_dir(&given).unwrap();
-    std::fs::copy(class.path("inbox/later/Ann Wu_7_assignsubmission_file_/11.html"), given.join("11.html")).unwrap();
+    std::fs::copy(
+        class.path("inbox/later/Ann Wu_7_assignsubmission_file_/11.html"),
+        given.join("11.html"),
+    )
+    .unwrap();
     let worse = |who: &str, number: &str, name: &str| {
         let student = Student { name: name.into(), ..cover(number).student };
         let book = book_of(&class, seed_of(KEY, number));
-        let text =
-            hand_in::text(book.split_inclusive('\n').next().unwrap(), &Cover { student, made: 9, ..cover(number) });
+        let text = hand_in::text(
+            book.split_inclusive('\n').next().unwrap(),
+            &Cover { student, made: 9, ..cover(number) },
+        );
         let folder = format!("inbox/{who}_9_assignsubmission_file_");
         std::fs::create_dir(class.path(&folder)).unwrap();
         class.hand_in(&format!("{folder}/{number}.html"), &text.unwrap());
@@ -348,8 +424,12 @@ fn a_student_is_one_wherever_the_files_lie() {
     worse("Mal Ice", "11", "Ann Wu");
     worse("王芳", "13", "李华");
     let table = class.terrarium(&["grade", "--course", KEY, "inbox"]).stdout;
-    let ann =
-        String::from_utf8(table).unwrap().lines().find(|line| line.contains("\"number\":\"11\"")).unwrap().to_owned();
+    let ann = String::from_utf8(table)
+        .unwrap()
+        .lines()
+        .find(|line| line.contains("\"number\":\"11\""))
+        .unwrap()
+        .to_owned();
     for told in ["inbox/submissions/Ann Wu", "\"by\":\"Mal Ice\"", quote] {
         assert!(ann.contains(told), "{told}: {ann}");
     }
@@ -358,14 +438,22 @@ fn a_student_is_one_wherever_the_files_lie() {
     assert_eq!(rows(), all);
     // Who gives Li Hua's number his own name takes nobody's place: a person decides.
     worse("Eve", "12", "Eve");
-    assert!(["12 Li Hua ", "12 Eve "].iter().all(|row| rows().contains(&(*row).to_owned())), "{:?}", rows());
+    assert!(
+        ["12 Li Hua ", "12 Eve "].iter().all(|row| rows().contains(&(*row).to_owned())),
+        "{:?}",
+        rows()
+    );
     // Where Ann's own is absent, the file that Carla handed in says so; a short name or another script says nothing.
     for (file, told) in [("rossicarla", 1), ("wuannmarie", 0), ("吴安", 0), ("lab", 0)] {
         let numbers = if file == "lab" { "report" } else { "LATE_4714_9004" };
         let file = format!("{file}_{numbers}_11.html");
         std::fs::copy(given.join("11.html"), class.path(&file)).unwrap();
         let told_of = class.terrarium(&["grade", "--course", KEY, &file]).stdout;
-        assert_eq!(String::from_utf8(told_of).unwrap().matches("\"given\"").count(), told, "{file}");
+        assert_eq!(
+            String::from_utf8(told_of).unwrap().matches("\"given\"").count(),
+            told,
+            "{file}"
+        );
     }
 }
 
@@ -388,7 +476,8 @@ fn the_rule_for_marks_holds() {
         assert!(csv.contains(texts), "{texts}: {csv}");
     };
     lost("2 hints (−2/10): write; shown by the program, not done: read");
-    let edited = honest(&class, "1").replacen("\"passed_at\":1790000000", "\"passed_at\":1790000001", 1);
+    let edited =
+        honest(&class, "1").replacen("\"passed_at\":1790000000", "\"passed_at\":1790000001", 1);
     class.hand_in("1.html", &edited);
     lost("changed after it was written: write");
     let emptied = changed(&book_of(&class, seed_of(KEY, "1")), |page| page.evidence.events.clear());
@@ -409,7 +498,8 @@ fn the_rule_for_marks_holds() {
     // A lab of which nobody handed in anything was not set; of a single hand-in nobody can tell.
     std::fs::create_dir(class.path("labs/unset")).unwrap();
     for name in ["lab.yaml", "en.yaml", "zh-CN.yaml"] {
-        std::fs::copy(class.path("labs/lab").join(name), class.path("labs/unset").join(name)).unwrap();
+        std::fs::copy(class.path("labs/lab").join(name), class.path("labs/unset").join(name))
+            .unwrap();
     }
     let out_of = || class.grades()["1.html"]["out_of"].as_f64();
     let alone = out_of();
@@ -419,7 +509,9 @@ fn the_rule_for_marks_holds() {
     let refused = class.terrarium(&["grade", "--course", "cloud-2025", "--csv", "1.html"]);
     assert_eq!((refused.status.code(), refused.stdout.len()), (Some(2), 0));
     // A platform needs a result, whatever is wrong.
-    for (key, file, told) in [("cloud-2025", "1.html", "cloud-2025"), (KEY, "*.html", "no such file")] {
+    for (key, file, told) in
+        [("cloud-2025", "1.html", "cloud-2025"), (KEY, "*.html", "no such file")]
+    {
         let refused = class.terrarium(&["grade", "--course", key, "--gradescope", file]).stdout;
         let results: Value = serde_json::from_slice(&refused).unwrap();
         assert!(results["output"].as_str().unwrap().contains(told), "{results:#}");
@@ -439,7 +531,8 @@ fn an_answer_is_told_as_it_was_given_first() {
     assert!(told.contains("* **I predicted** rice\n* **It was** tea\n"), "{told}");
     // Where the nodes began anew that is said, or terms would seem to go back.
     let renewed = changed(&book_of(&class, seed_of(KEY, "1")), |page| {
-        let era = Era { leader: "n1".into(), term: 1, from: page.step.len() as u64, ..Era::default() };
+        let era =
+            Era { leader: "n1".into(), term: 1, from: page.step.len() as u64, ..Era::default() };
         Arc::make_mut(&mut page.evidence.start).raft.eras = vec![era];
         for event in &mut page.evidence.events {
             if let What::Typed { status, .. } = &mut Arc::make_mut(event).what {
@@ -447,17 +540,33 @@ fn an_answer_is_told_as_it_was_given_first() {
             }
         }
         let what = What::Process(Process::Paused);
-        let paused = Event { seq: 80, id: "n1#80".into(), who: "n1".into(), at: u64::MAX, cause: None, what };
+        let paused = Event {
+            seq: 80,
+            id: "n1#80".into(),
+            who: "n1".into(),
+            at: u64::MAX,
+            cause: None,
+            what,
+        };
         page.evidence.events.push(Arc::new(paused));
     });
     let renewed = report(&hand_in::text(&renewed, &cover("1")).unwrap());
-    assert_eq!([&told, &renewed].map(|told| told.matches("a new cluster").count()), [0, 1], "{renewed}");
-    assert!(renewed.contains("$ cat /x"), "what hung until it was given up may be the point: {renewed}");
+    assert_eq!(
+        [&told, &renewed].map(|told| told.matches("a new cluster").count()),
+        [0, 1],
+        "{renewed}"
+    );
+    assert!(
+        renewed.contains("$ cat /x"),
+        "what hung until it was given up may be the point: {renewed}"
+    );
     let looked_up = changed(&book_of(&class, seed_of(KEY, "1")), |page| {
         let mut progress = Progress::open(&class.path("seen"), "lab");
         let truths = page.record.truths.clone();
         progress.note("write", |record| record.truths = truths);
-        ["rice", "tea"].iter().for_each(|choice| progress.answer("write", "which", (*choice).into(), true));
+        ["rice", "tea"]
+            .iter()
+            .for_each(|choice| progress.answer("write", "which", (*choice).into(), true));
         page.record.answers = progress.step("write").answers;
     });
     let told = report(&hand_in::text(&looked_up, &cover("1")).unwrap());
@@ -492,29 +601,52 @@ fn who_joins_a_course_can_hand_in() {
     let class = Class::new();
     let said = |output: &Output| String::from_utf8_lossy(&output.stderr).into_owned();
     let nobody = class.terrarium(&["submit", "--yes"]);
-    assert!(!nobody.status.success() && said(&nobody).contains("terrarium course join"), "{}", said(&nobody));
+    assert!(
+        !nobody.status.success() && said(&nobody).contains("terrarium course join"),
+        "{}",
+        said(&nobody)
+    );
     assert!(class.terrarium(&["course", "join", KEY, "5", "--name", "Li Hua"]).status.success());
     // A lab is found by a word of its title, and then there is nothing to write.
     assert_eq!(class.terrarium(&["explain", "a"]).status.code(), Some(3));
     let nothing = class.terrarium(&["submit", "--yes", "--out", "early"]);
-    assert!(nothing.status.success() && said(&nothing).contains("gives no points"), "{}", said(&nothing));
+    assert!(
+        nothing.status.success() && said(&nothing).contains("gives no points"),
+        "{}",
+        said(&nothing)
+    );
     let progress = class.path("state/terrarium/progress");
     let book = book_of(&class, seed_of(KEY, "5"));
-    std::fs::write(progress.join("book.jsonl"), book.split_inclusive('\n').next().unwrap()).unwrap();
+    std::fs::write(progress.join("book.jsonl"), book.split_inclusive('\n').next().unwrap())
+        .unwrap();
     let edited = r#"{"write": {"state": "new", "passed_at": 1}, "read": {"state": "passed", "passed_at": 1}}"#;
-    let edited = format!(r#"{{"version": 1, "lab": "lab", "attempt": 2, "seed": 1, "steps": {edited}}}"#);
+    let edited =
+        format!(r#"{{"version": 1, "lab": "lab", "attempt": 2, "seed": 1, "steps": {edited}}}"#);
     std::fs::write(progress.join("lab.json"), edited).unwrap();
     let list = String::from_utf8(class.terrarium(&["lab", "list"]).stdout).unwrap();
     assert!(list.contains("2/2"), "what was passed stays so when it is begun anew: {list}");
-    let mode = |name: &str| std::fs::metadata(class.path(name)).unwrap().permissions().mode() & 0o777;
+    let mode =
+        |name: &str| std::fs::metadata(class.path(name)).unwrap().permissions().mode() & 0o777;
     for (name, open) in [("state/terrarium", 0o755), ("5.html", 0o644)] {
         let _ = std::fs::File::create_new(class.path(name));
         std::fs::set_permissions(class.path(name), Permissions::from_mode(open)).unwrap();
     }
     let output = class.terrarium(&["submit", "--yes"]);
-    assert_eq!([mode("state/terrarium"), mode("5.html")], [0o700, 0o600], "nobody else reads homework");
-    assert!(output.status.success() && said(&output).contains("one passed step"), "{}", said(&output));
-    assert!(said(&output).contains("begun before"), "not with the values of this number: {}", said(&output));
+    assert_eq!(
+        [mode("state/terrarium"), mode("5.html")],
+        [0o700, 0o600],
+        "nobody else reads homework"
+    );
+    assert!(
+        output.status.success() && said(&output).contains("one passed step"),
+        "{}",
+        said(&output)
+    );
+    assert!(
+        said(&output).contains("begun before"),
+        "not with the values of this number: {}",
+        said(&output)
+    );
     let grade = &class.grades()["5.html"];
     assert_eq!((grade["name"].as_str(), grade["points"].as_f64()), (Some("Li Hua"), Some(60.0)));
     assert_eq!(doubts(grade), Vec::<&str>::new());
@@ -531,13 +663,24 @@ fn the_forms_are_as_published() {
     let mut cover = cover("1");
     cover.student.name = "=HYPERLINK(\"x\"),\"<&>\"".into();
     class.hand_in("1.html", &hand_in::text(&book_of(&class, seed_of(KEY, "1")), &cover).unwrap());
-    let form =
-        |form: &str| String::from_utf8(class.terrarium(&["grade", "--course", KEY, form, "1.html"]).stdout).unwrap();
+    let form = |form: &str| {
+        String::from_utf8(class.terrarium(&["grade", "--course", KEY, form, "1.html"]).stdout)
+            .unwrap()
+    };
     let csv = form("--csv");
-    assert!(csv.starts_with('\u{feff}') && csv.ends_with("\r\n") && csv.contains("\"'=HYPERLINK(\"\"x\"\")"), "{csv}");
+    assert!(
+        csv.starts_with('\u{feff}')
+            && csv.ends_with("\r\n")
+            && csv.contains("\"'=HYPERLINK(\"\"x\"\")"),
+        "{csv}"
+    );
     let results: Value = serde_json::from_str(&form("--gradescope")).unwrap();
-    let scores = results["tests"].as_array().unwrap().iter().map(|test| test["score"].as_f64().unwrap());
-    assert_eq!((scores.sum::<f64>(), results["tests"][0]["status"].as_str()), (100.0, Some("passed")));
+    let scores =
+        results["tests"].as_array().unwrap().iter().map(|test| test["score"].as_f64().unwrap());
+    assert_eq!(
+        (scores.sum::<f64>(), results["tests"][0]["status"].as_str()),
+        (100.0, Some("passed"))
+    );
     assert!(results["output"].as_str().unwrap().contains("<&>\" 1"), "whose it is: {results:#}");
     let junit = form("--junit");
     let mut names = String::new();
@@ -552,11 +695,24 @@ fn the_forms_are_as_published() {
     assert_eq!(names, "testsuites testsuite testcase testcase ");
     // Where a person has to decide no step has passed or failed, and the student sees no number that nobody gave.
     let text = honest(&class, "1");
-    std::fs::write(class.path("1.html"), hand_in::page_with("<dd>Ann</dd><dd>2</dd>\n", &text).unwrap()).unwrap();
+    std::fs::write(
+        class.path("1.html"),
+        hand_in::page_with("<dd>Ann</dd><dd>2</dd>\n", &text).unwrap(),
+    )
+    .unwrap();
     let results: Value = serde_json::from_str(&form("--gradescope")).unwrap();
     let tests = results["tests"].as_array().unwrap();
-    assert!(results["score"].is_null() && results["output"].as_str().unwrap().contains("no points"), "{results:#}");
-    assert!(tests.len() == 1 && tests[0]["visibility"] == "hidden" && tests[0]["max_score"] == 0, "{results:#}");
+    assert!(
+        results["score"].is_null() && results["output"].as_str().unwrap().contains("no points"),
+        "{results:#}"
+    );
+    assert!(
+        tests.len() == 1 && tests[0]["visibility"] == "hidden" && tests[0]["max_score"] == 0,
+        "{results:#}"
+    );
     let junit = form("--junit");
-    assert!(junit.contains("tests=\"1\" failures=\"0\" errors=\"1\"") && junit.contains("<error"), "{junit}");
+    assert!(
+        junit.contains("tests=\"1\" failures=\"0\" errors=\"1\"") && junit.contains("<error"),
+        "{junit}"
+    );
 }

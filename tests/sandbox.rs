@@ -13,8 +13,11 @@ use nix::unistd::Pid;
 /// A world that runs `sleep` until it is killed, once it is up.
 fn sleeping(home: &Home, name: &str) -> Child {
     let script = "touch up; exec sleep 1000";
-    let child =
-        home.terrarium(["run", "--world", name, "--", "sh", "-c", script]).stderr(Stdio::inherit()).spawn().unwrap();
+    let child = home
+        .terrarium(["run", "--world", name, "--", "sh", "-c", script])
+        .stderr(Stdio::inherit())
+        .spawn()
+        .unwrap();
     wait_until("the world is up", || home.work().join("up").exists());
     child
 }
@@ -36,7 +39,8 @@ fn run_passes_the_status_on() {
         let refused = at_root.current_dir("/").output().unwrap();
         assert_eq!(refused.status.code(), Some(125), "{who:?}");
         assert!(err(&refused).contains("make a folder"), "{}", err(&refused));
-        let at_home = home.terrarium(["run", "--", "true"]).current_dir(home.path()).output().unwrap();
+        let at_home =
+            home.terrarium(["run", "--", "true"]).current_dir(home.path()).output().unwrap();
         assert_eq!(at_home.status.code(), Some(125), "{who:?}");
     }
 }
@@ -60,7 +64,10 @@ fn inside_is_a_private_machine() {
         let rest = ["read-only", "writable", "named", "/run/terrarium/bin/lxc-create"];
         assert_eq!(&lines[4..8], rest, "{who:?}: {}", err(&output));
         assert!(home.work().join("made-here").exists(), "{who:?}");
-        assert!(!std::path::Path::new("/etc/x").exists() && !std::path::Path::new("/srv/x").exists(), "{who:?}");
+        assert!(
+            !std::path::Path::new("/etc/x").exists() && !std::path::Path::new("/srv/x").exists(),
+            "{who:?}"
+        );
     }
 }
 
@@ -70,7 +77,12 @@ fn run_is_transparent() {
     for who in everybody() {
         let home = Home::of(who);
         let mut child = home.terrarium(["run", "--", "sh", "-c", "cat; echo oops >&2"]);
-        let mut child = child.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = child
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
         std::io::Write::write_all(&mut child.stdin.take().unwrap(), b"a\0b\n\xff").unwrap();
         let output = child.wait_with_output().unwrap();
         assert_eq!(
@@ -89,7 +101,11 @@ fn kill_9_leaves_nothing() {
         let home = Home::of(who);
         let token = format!("{}.25", 100_000 + std::process::id());
         for moment in 0..12u64 {
-            let mut child = home.terrarium(["run", "--", "sleep", &token]).stderr(Stdio::null()).spawn().unwrap();
+            let mut child = home
+                .terrarium(["run", "--", "sleep", &token])
+                .stderr(Stdio::null())
+                .spawn()
+                .unwrap();
             std::thread::sleep(std::time::Duration::from_millis(moment * 9));
             child.kill().unwrap();
             child.wait().unwrap();
@@ -113,10 +129,14 @@ fn kill_9_leaves_nothing() {
 fn the_guard_cleans_up() {
     for who in everybody() {
         let home = Home::of(who);
-        let mut child = home.terrarium(["run", "--", "sh", "-c", "touch up; sleep 1000"]).spawn().unwrap();
+        let mut child =
+            home.terrarium(["run", "--", "sh", "-c", "touch up; sleep 1000"]).spawn().unwrap();
         wait_until("the world is up", || home.work().join("up").exists());
         let world = format!("run-{}", child.id());
-        let groups = || ["/sys/fs/cgroup/pids/terrarium-", "/sys/fs/cgroup/terrarium-"].map(|g| g.to_string() + &world);
+        let groups = || {
+            ["/sys/fs/cgroup/pids/terrarium-", "/sys/fs/cgroup/terrarium-"]
+                .map(|g| g.to_string() + &world)
+        };
         let folder = home.state().join("terrarium/worlds").join(&world);
         assert!(folder.is_dir(), "{who:?}");
         child.kill().unwrap();
@@ -146,7 +166,8 @@ fn a_worlds_folder_is_closed() {
 fn keys_stay_outside() {
     for who in everybody() {
         let home = Home::of(who);
-        let seen = out(&home.run("test -e /proc/keys || { echo _ses; exit; }; grep -o _ses /proc/keys"));
+        let seen =
+            out(&home.run("test -e /proc/keys || { echo _ses; exit; }; grep -o _ses /proc/keys"));
         assert!(seen.starts_with("_ses\n"), "{who:?}: {seen}");
     }
 }
@@ -169,18 +190,37 @@ fn two_worlds_do_not_meet() {
             let args = ["enter", "--world", world, "--", "sh", "-c", script];
             out(&home.terrarium(args).output().unwrap())
         };
-        let at_home =
-            home.terrarium(["enter", "--world", "first", "--", "pwd"]).current_dir(home.path()).output().unwrap();
-        assert_eq!(out(&at_home).trim(), home.work().to_str().unwrap(), "{who:?}: what is saved there is kept");
-        let nowhere = home.terrarium(["enter", "--world", "first", "--dir", "/nix", "--", "pwd"]).output().unwrap();
-        assert_eq!((nowhere.status.code(), &*out(&nowhere)), (Some(125), ""), "{who:?}: {}", err(&nowhere));
+        let at_home = home
+            .terrarium(["enter", "--world", "first", "--", "pwd"])
+            .current_dir(home.path())
+            .output()
+            .unwrap();
+        assert_eq!(
+            out(&at_home).trim(),
+            home.work().to_str().unwrap(),
+            "{who:?}: what is saved there is kept"
+        );
+        let nowhere = home
+            .terrarium(["enter", "--world", "first", "--dir", "/nix", "--", "pwd"])
+            .output()
+            .unwrap();
+        assert_eq!(
+            (nowhere.status.code(), &*out(&nowhere)),
+            (Some(125), ""),
+            "{who:?}: {}",
+            err(&nowhere)
+        );
         enter("first", "echo mine > /tmp/token; hostname changed");
         assert_eq!(enter("second", "cat /tmp/token; hostname").trim(), "server1", "{who:?}");
         assert_eq!(enter("first", "cat /tmp/token; hostname").trim(), "mine\nchanged", "{who:?}");
         assert_eq!(enter("first", "pgrep -c sleep").trim(), "1", "{who:?}");
         for child in [&mut first, &mut second] {
             kill(Pid::from_raw(child.id().cast_signed()), Signal::SIGTERM).unwrap();
-            assert_eq!(child.wait().unwrap().code(), Some(143), "{who:?}: a signal is passed on to the command");
+            assert_eq!(
+                child.wait().unwrap().code(),
+                Some(143),
+                "{who:?}: a signal is passed on to the command"
+            );
         }
         let gone = home.terrarium(["enter", "--world", "first", "--", "true"]).output().unwrap();
         assert!(err(&gone).contains("does not run"), "{}", err(&gone));
@@ -193,7 +233,8 @@ fn two_worlds_do_not_meet() {
 fn a_stopped_world_is_ended() {
     for who in everybody() {
         let home = Home::of(who);
-        let mut world = home.terrarium(["run", "--world", "w", "--", "sh", "-c", "kill -STOP 2 $$"]);
+        let mut world =
+            home.terrarium(["run", "--world", "w", "--", "sh", "-c", "kill -STOP 2 $$"]);
         let mut world = world.process_group(0).spawn().unwrap();
         let stat = format!("/proc/{}/stat", world.id());
         wait_until("it is stopped", || fs::read_to_string(&stat).unwrap().contains(") T "));
@@ -211,7 +252,9 @@ fn a_crowd_of_worlds() {
             let output = home.terrarium(["run", "--", "echo", "ok"]).output().unwrap();
             assert_eq!((out(&output).as_str(), err(&output).as_str()), ("ok\n", ""), "{who:?}");
         };
-        std::thread::scope(|scope| (0..8).for_each(|_| drop(scope.spawn(|| (0..6).for_each(|_| one())))));
+        std::thread::scope(|scope| {
+            (0..8).for_each(|_| drop(scope.spawn(|| (0..6).for_each(|_| one()))))
+        });
     }
 }
 
@@ -249,10 +292,19 @@ fn wall_of(who: Who) {
     ];
     for attempt in attempts {
         let output = home.run(attempt);
-        assert!(!output.status.success(), "{who:?}: this went through: {attempt}\n{}", out(&output));
+        assert!(
+            !output.status.success(),
+            "{who:?}: this went through: {attempt}\n{}",
+            out(&output)
+        );
     }
-    let uncovered = home.run("umount /proc 2>/dev/null; umount /proc 2>/dev/null; ls /proc | grep -c '^[0-9]'");
-    assert!(out(&uncovered).trim().parse::<u32>().unwrap_or(0) < 8, "host processes are seen: {}", out(&uncovered));
+    let uncovered =
+        home.run("umount /proc 2>/dev/null; umount /proc 2>/dev/null; ls /proc | grep -c '^[0-9]'");
+    assert!(
+        out(&uncovered).trim().parse::<u32>().unwrap_or(0) < 8,
+        "host processes are seen: {}",
+        out(&uncovered)
+    );
 }
 
 /// A signal to `run` reaches the command; one that ends the command ends `run` with 128 and its number.
@@ -261,7 +313,11 @@ fn signals_reach_the_command() {
     for who in everybody() {
         let home = Home::of(who);
         let script = "trap 'echo got it; exit 3' INT; touch up; while :; do sleep 0.05; done";
-        let child = home.terrarium(["run", "--", "sh", "-c", script]).stdout(Stdio::piped()).spawn().unwrap();
+        let child = home
+            .terrarium(["run", "--", "sh", "-c", script])
+            .stdout(Stdio::piped())
+            .spawn()
+            .unwrap();
         wait_until("the trap is set", || home.work().join("up").exists());
         kill(Pid::from_raw(child.id().cast_signed()), Signal::SIGINT).unwrap();
         let output = child.wait_with_output().unwrap();

@@ -23,7 +23,9 @@ fn why_not(script: &str) -> Option<&'static str> {
     match (root, Path::new("/dev/fuse").exists()) {
         (false, _) => Some("not root"),
         (true, false) => Some("no /dev/fuse"),
-        _ if script.contains("python3") && Command::new("python3").arg("-V").output().is_err() => Some("no python3"),
+        _ if script.contains("python3") && Command::new("python3").arg("-V").output().is_err() => {
+            Some("no python3")
+        }
         _ => None,
     }
 }
@@ -34,7 +36,8 @@ fn story(name: &str, script: &str) {
         eprintln!("skipped: {why}");
         return;
     }
-    let dir: PathBuf = std::env::temp_dir().join(format!("terrarium-union-{name}-{}", std::process::id()));
+    let dir: PathBuf =
+        std::env::temp_dir().join(format!("terrarium-union-{name}-{}", std::process::id()));
     std::fs::create_dir_all(&dir).expect("a directory to work in");
     let script = format!(
         "{PROLOGUE}\n{script}\nset +e; cd /; umount -l {0}/mnt {0}/MountPoint 2>/dev/null; exit 0",

@@ -33,10 +33,17 @@ impl World {
     fn new(replica: usize, count: usize) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let volume = bricks::volume(dir.path(), replica, count, &[]);
-        std::fs::write(dir.path().join("vol.json"), serde_json::to_string(&volume).unwrap()).unwrap();
+        std::fs::write(dir.path().join("vol.json"), serde_json::to_string(&volume).unwrap())
+            .unwrap();
         let source = Source::File(dir.path().join("vol.json"));
-        let options = Options { source, process: "fuse".into(), machine: "laptop".into(), name: "laptop".into() };
-        let session = Session::start(volume.clone(), options, Reporter::silent("test"), |_, _| {}).unwrap();
+        let options = Options {
+            source,
+            process: "fuse".into(),
+            machine: "laptop".into(),
+            name: "laptop".into(),
+        };
+        let session =
+            Session::start(volume.clone(), options, Reporter::silent("test"), |_, _| {}).unwrap();
         let mut world = Self { dir, volume, bricks: (0..count).map(|_| None).collect(), session };
         (0..count).for_each(|slot| world.start(slot));
         world.session.files.prepare().unwrap();
@@ -79,7 +86,16 @@ impl World {
 
     fn make(&self, dir: Gfid, name: &str, mode: u32) -> Gfid {
         let (gfid, time) = (Gfid::random(), Time { sec: 1, nsec: 0 });
-        let node = Node { gfid, mode, uid: 0, gid: 0, rdev: 0, target: Bytes::new(), time, xattrs: vec![] };
+        let node = Node {
+            gfid,
+            mode,
+            uid: 0,
+            gid: 0,
+            rdev: 0,
+            target: Bytes::new(),
+            time,
+            xattrs: vec![],
+        };
         self.session.files.make(dir, &Bytes::copy_from_slice(name.as_bytes()), node).unwrap();
         gfid
     }
@@ -110,8 +126,15 @@ const FILE: u32 = libc::S_IFREG | 0o644;
 #[test]
 fn names_land_where_glusterfs_puts_them() {
     let world = World::new(1, 4);
-    let placed =
-        [("a", 0), ("hello.c", 0), ("README.md", 1), ("日本.txt", 1), ("hello", 2), ("file1", 2), (".bashrc", 3)];
+    let placed = [
+        ("a", 0),
+        ("hello.c", 0),
+        ("README.md", 1),
+        ("日本.txt", 1),
+        ("hello", 2),
+        ("file1", 2),
+        (".bashrc", 3),
+    ];
     for (name, slot) in placed {
         world.make(Gfid::ROOT, name, FILE);
         let holders: Vec<usize> = (0..4).filter(|s| world.disk(*s).join(name).exists()).collect();
@@ -213,7 +236,10 @@ fn a_stale_name_that_is_moved_is_healed() {
         [Gfid::ROOT, to, new].iter().for_each(|gfid| drop(heal::inode(&set, *gfid, None)));
         (0..3).all(|slot| read(&world.disk(slot).join("to/moved")) == "new")
     });
-    assert!((0..3).all(|slot| !world.disk(slot).join("name").exists() && !world.disk(slot).join("new").exists()));
+    assert!(
+        (0..3).all(|slot| !world.disk(slot).join("name").exists()
+            && !world.disk(slot).join("new").exists())
+    );
 }
 
 /// A copy that lost its identity (or was put there by hand) gets that of the others, not one of its own.

@@ -33,7 +33,9 @@ fn why_not(script: &str) -> Option<&'static str> {
     match (nix::unistd::geteuid().is_root(), Path::new("/dev/fuse").exists()) {
         (false, _) => Some("not root"),
         (true, false) => Some("no /dev/fuse"),
-        _ if script.contains("python3") && Command::new("python3").arg("-V").output().is_err() => Some("no python3"),
+        _ if script.contains("python3") && Command::new("python3").arg("-V").output().is_err() => {
+            Some("no python3")
+        }
         _ => None,
     }
 }
@@ -197,7 +199,11 @@ is why "$(cat a/f 2>&1 | grep -c 'Input/output error')" 1
 fn a_hung_brick_is_given_up_in_seconds() {
     story(
         3,
-        &[("network.ping-timeout", "2"), ("cluster.quorum-type", "auto"), ("cluster.heal-timeout", "1")],
+        &[
+            ("network.ping-timeout", "2"),
+            ("cluster.quorum-type", "auto"),
+            ("cluster.heal-timeout", "1"),
+        ],
         r#"
 "$TERRARIUM" glusterfs --process-name glustershd --machine $HOST --volume-file $PWD/v.json & HEALER=$!
 echo 1 > a/f

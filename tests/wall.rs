@@ -35,16 +35,23 @@ fn attempt() {
             }
             "paste" => done(libc::ioctl(0, libc::TIOCLINUX, c"\x03".as_ptr()).into()),
             "deafen" => done(libc::ioctl(0, libc::TIOCSETD, &raw const DISCIPLINE).into()),
-            "keys" => {
-                done(libc::syscall(libc::SYS_keyctl, libc::KEYCTL_GET_KEYRING_ID, libc::KEY_SPEC_USER_KEYRING, 1))
-            }
+            "keys" => done(libc::syscall(
+                libc::SYS_keyctl,
+                libc::KEYCTL_GET_KEYRING_ID,
+                libc::KEY_SPEC_USER_KEYRING,
+                1,
+            )),
             "mute" => done(libc::ioctl(0, 0x4B45, 4).into()), // KDSKBMODE, K_OFF
             "modem" => done(libc::socket(42, libc::SOCK_DGRAM, 0).into()), // AF_QIPCRTR
             "machine" => done(libc::socket(libc::AF_VSOCK, libc::SOCK_STREAM, 0).into()),
             "connect" => UnixStream::connect(word("TO")).map(drop),
-            "abstract" => UnixStream::connect_addr(&SocketAddr::from_abstract_name(word("TO")).unwrap()).map(drop),
+            "abstract" => {
+                UnixStream::connect_addr(&SocketAddr::from_abstract_name(word("TO")).unwrap())
+                    .map(drop)
+            }
             "create" => {
-                let (path, flags) = (CString::new(word("TO")).unwrap(), libc::O_CREAT | libc::O_WRONLY);
+                let (path, flags) =
+                    (CString::new(word("TO")).unwrap(), libc::O_CREAT | libc::O_WRONLY);
                 done(libc::open(path.as_ptr(), flags, 0o4755).into())
             }
             "hold" => {
@@ -62,7 +69,8 @@ fn attempt() {
                     let mut all = fs::read_dir("/proc").unwrap();
                     all.any(|process| fs::read_link(process.unwrap().path().join("fd/77")).is_ok())
                 };
-                let through = std::iter::repeat_with(reached).take_while(|_| !Path::new("enough").exists());
+                let through =
+                    std::iter::repeat_with(reached).take_while(|_| !Path::new("enough").exists());
                 let through = through.fold(false, |any, one| any | one);
                 if through { Ok(()) } else { Err(std::io::ErrorKind::NotFound.into()) }
             }
@@ -101,7 +109,8 @@ fn planted_links_lead_nowhere() {
     for who in everybody() {
         let home = Home::of(who);
         let all = |dir: &Path| {
-            let mut all: Vec<_> = fs::read_dir(dir).unwrap().map(|e| e.unwrap().file_name()).collect();
+            let mut all: Vec<_> =
+                fs::read_dir(dir).unwrap().map(|e| e.unwrap().file_name()).collect();
             all.sort();
             all
         };
@@ -132,7 +141,10 @@ fn nobody_types_outside() {
         let home = Home::of(who);
         // Without a terminal the kernel's own answer is another one (ENXIO, ENOTTY): the filter is there first.
         for attempt in ["paste", "deafen", "mute", "keys", "machine", "modem"] {
-            assert!(tries(&home, attempt, Path::new("")).contains("not permitted"), "{who:?}: {attempt}");
+            assert!(
+                tries(&home, attempt, Path::new("")).contains("not permitted"),
+                "{who:?}: {attempt}"
+            );
         }
     }
 }
@@ -142,8 +154,13 @@ fn nobody_types_outside() {
 #[test]
 fn a_crash_stays_inside() {
     for who in everybody() {
-        let limits = out(&Home::of(who).run("ulimit -c unlimited 2>/dev/null; grep core /proc/self/limits"));
-        assert_eq!(limits.split_whitespace().skip(4).take(2).collect::<Vec<_>>(), ["1", "1"], "{who:?}: {limits}");
+        let limits =
+            out(&Home::of(who).run("ulimit -c unlimited 2>/dev/null; grep core /proc/self/limits"));
+        assert_eq!(
+            limits.split_whitespace().skip(4).take(2).collect::<Vec<_>>(),
+            ["1", "1"],
+            "{who:?}: {limits}"
+        );
     }
 }
 
@@ -152,7 +169,8 @@ fn a_crash_stays_inside() {
 fn no_socket_of_the_host() {
     for who in everybody() {
         let home = Home::of(who);
-        let socket = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}-{who:?}.sock", std::process::id())); // `/tmp` is private anyway
+        let socket = Path::new(env!("CARGO_TARGET_TMPDIR"))
+            .join(format!("{}-{who:?}.sock", std::process::id())); // `/tmp` is private anyway
         let _ = fs::remove_file(&socket);
         let _listener = UnixListener::bind(&socket).unwrap();
         fs::set_permissions(&socket, fs::Permissions::from_mode(0o777)).unwrap();
@@ -160,7 +178,8 @@ fn no_socket_of_the_host() {
         fs::remove_file(&socket).unwrap();
         assert!(tried.contains("refused"), "{who:?}");
         let name = format!("agent-{}-{who:?}", std::process::id());
-        let _listener = UnixListener::bind_addr(&SocketAddr::from_abstract_name(&name).unwrap()).unwrap();
+        let _listener =
+            UnixListener::bind_addr(&SocketAddr::from_abstract_name(&name).unwrap()).unwrap();
         assert!(tries(&home, "abstract", Path::new(&name)).contains("refused"), "{who:?}");
         // Nor does one in a folder that is shown answer, however it was named.
         let shown = home.path().join("shown");
@@ -168,12 +187,22 @@ fn no_socket_of_the_host() {
         let _listeners = [shown.join("agent"), home.work().join("agent")].map(|path| {
             let listener = UnixListener::bind(&path).unwrap();
             fs::set_permissions(&path, fs::Permissions::from_mode(0o777)).unwrap();
-            let mut run = home.terrarium(["run", "--see", shown.to_str().unwrap(), "--", "sh", "-c", ready(&home)]);
+            let mut run = home.terrarium([
+                "run",
+                "--see",
+                shown.to_str().unwrap(),
+                "--",
+                "sh",
+                "-c",
+                ready(&home),
+            ]);
             let output = run.env("ATTEMPT", "connect").env("TO", &path).output().unwrap();
             assert!(out(&output).contains("refused"), "{who:?}: {}", out(&output));
             listener
         });
-        let found = home.run("find / -xdev -path /proc -prune -o -path /run -prune -o -type s -print 2>/dev/null");
+        let found = home.run(
+            "find / -xdev -path /proc -prune -o -path /run -prune -o -type s -print 2>/dev/null",
+        );
         assert_eq!(out(&found), "", "{who:?}");
     }
 }
@@ -187,10 +216,13 @@ fn what_is_seen_of_a_home() {
         fs::create_dir(home.path().join("shown")).unwrap();
         fs::write(home.path().join("shown/text"), "to be read\n").unwrap();
         let at = home.path().display();
-        let script = format!("ls {at}; cat {at}/shown/text; touch {at}/shown/x 2>/dev/null || echo kept");
+        let script =
+            format!("ls {at}; cat {at}/shown/text; touch {at}/shown/x 2>/dev/null || echo kept");
         let shown = home.path().join("shown");
-        let output =
-            home.terrarium(["run", "--see", shown.to_str().unwrap(), "--", "sh", "-c", &script]).output().unwrap();
+        let output = home
+            .terrarium(["run", "--see", shown.to_str().unwrap(), "--", "sh", "-c", &script])
+            .output()
+            .unwrap();
         assert_eq!(out(&output), "shown\nwork\nto be read\nkept\n", "{who:?}: {}", err(&output));
     }
 }
@@ -215,9 +247,19 @@ fn what_is_read_stays_as_it_is() {
         let home = Home::of(who);
         let file = home.path().join("read");
         let make = "printf 'one\ntwo\n' > ../read; chmod 400 ../read";
-        assert!(home.command("sh").args(["-c", make]).current_dir(home.work()).status().unwrap().success());
+        assert!(
+            home.command("sh")
+                .args(["-c", make])
+                .current_dir(home.work())
+                .status()
+                .unwrap()
+                .success()
+        );
         let changes = "read first; chmod 666 /proc/self/fd/0; echo changed > /proc/self/fd/0; cat";
-        let read = home.terrarium(["run", "--", "sh", "-c", changes]).stdin(fs::File::open(&file).unwrap()).output();
+        let read = home
+            .terrarium(["run", "--", "sh", "-c", changes])
+            .stdin(fs::File::open(&file).unwrap())
+            .output();
         assert_eq!(out(&read.unwrap()), "two\n", "{who:?}");
         assert_eq!(fs::read_to_string(&file).unwrap(), "one\ntwo\n", "{who:?}");
         assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o400, "{who:?}");
@@ -230,7 +272,8 @@ fn descriptors_stay_outside() {
     for who in everybody() {
         let home = Home::of(who);
         let root = fs::File::open("/").unwrap();
-        let script = "ls -d /proc/[0-9]*/fd/77 /proc/self/fd/77/usr 2>/dev/null; touch up; exec sleep 1000";
+        let script =
+            "ls -d /proc/[0-9]*/fd/77 /proc/self/fd/77/usr 2>/dev/null; touch up; exec sleep 1000";
         let mut run = home.terrarium(["run", "--world", "held", "--", "sh", "-c", script]);
         let mut child = with_77(&mut run, &root).stdout(Stdio::piped()).spawn().unwrap();
         wait_until("the world is up", || home.work().join("up").exists());
@@ -267,7 +310,9 @@ fn with_77<'a>(command: &'a mut Command, file: &fs::File) -> &'a mut Command {
     let fd = file.as_raw_fd();
     // SAFETY: dup2 is async-signal-safe; the descriptor is open until the command has started.
     unsafe {
-        command.pre_exec(move || if libc::dup2(fd, 77) < 0 { Err(std::io::Error::last_os_error()) } else { Ok(()) })
+        command.pre_exec(move || {
+            if libc::dup2(fd, 77) < 0 { Err(std::io::Error::last_os_error()) } else { Ok(()) }
+        })
     }
 }
 
@@ -278,7 +323,10 @@ fn kill_0_stays_inside() {
         let home = Home::of(who);
         let program = home.terrarium(["run"]).get_program().to_owned();
         let mut script = home.command("sh");
-        script.args(["-c", "\"$0\" run -- sh -c 'kill -9 0'; echo and on, after $?"]).arg(program).process_group(0);
+        script
+            .args(["-c", "\"$0\" run -- sh -c 'kill -9 0'; echo and on, after $?"])
+            .arg(program)
+            .process_group(0);
         assert_eq!(out(&script.output().unwrap()), "and on, after 137\n", "{who:?}");
     }
 }
@@ -289,7 +337,8 @@ fn no_world_outlives_its_opener() {
     for who in everybody() {
         let home = Home::of(who);
         for (then, by_force) in [("true", false), ("exec sleep 1000", true)] {
-            let script = format!("{} & until [ -e held ]; do sleep 0.01; done; {then}", ready(&home));
+            let script =
+                format!("{} & until [ -e held ]; do sleep 0.01; done; {then}", ready(&home));
             let mut run = home.terrarium(["run", "--", "sh", "-c", &script]);
             let mut child = run.env("ATTEMPT", "hold").stdout(Stdio::null()).spawn().unwrap();
             wait_until("it holds", || home.work().join("held").exists());
@@ -308,8 +357,7 @@ fn no_world_outlives_its_opener() {
 #[test]
 fn an_honest_mistake_stays_inside() {
     let state = |home: &Home| {
-        let names =
-            "ls -A / /bin /boot /etc /home /lib /opt /root /srv /usr /usr/local /var /var/lib \"$0\" | grep -v tmp";
+        let names = "ls -A / /bin /boot /etc /home /lib /opt /root /srv /usr /usr/local /var /var/lib \"$0\" | grep -v tmp";
         let rest = "cat /proc/sys/vm/swappiness /proc/sys/kernel/core_pattern /proc/swaps; hostname; date +%Y; stat -c %a / /etc";
         let script = format!("{names}; {rest}");
         out(&Command::new("sh").args(["-c", &script]).arg(home.path()).output().unwrap())
@@ -338,7 +386,8 @@ fn a_node_on_the_machine_itself() {
     let mut node = home.terrarium(["node", "--name", "n1", "--data", "n1", "--bind", &address]);
     let _node = Helper(node.env("TERRARIUM_LOOPBACK", network).spawn().unwrap());
     let ask = |what: &str| {
-        let script = format!("exec 3<>/dev/tcp/{address}/6379 && printf '{what}' >&3 && head -c 5 <&3");
+        let script =
+            format!("exec 3<>/dev/tcp/{address}/6379 && printf '{what}' >&3 && head -c 5 <&3");
         out(&home.command("bash").args(["-c", &script]).stderr(Stdio::null()).output().unwrap())
     };
     let ping = "*1\\r\\n$4\\r\\nPING\\r\\n";
@@ -372,7 +421,10 @@ fn proposed_ids_are_free() {
     if everybody().contains(&Who::Root) {
         let map = out(&Home::of(Who::Root).run("cat /proc/self/uid_map"));
         let first: u32 = map.split_whitespace().nth(1).unwrap().parse().unwrap();
-        assert!((2_000_200_001..1 << 31).contains(&first), "SSSD and FreeIPA give these to accounts: {map}");
+        assert!(
+            (2_000_200_001..1 << 31).contains(&first),
+            "SSSD and FreeIPA give these to accounts: {map}"
+        );
     }
     let home = Home::of(Who::User);
     let output = home.terrarium(["doctor"]).output().unwrap();
@@ -380,8 +432,12 @@ fn proposed_ids_are_free() {
     assert_eq!(output.status.code(), Some(0), "{said}{}", err(&output));
     let Some((_, range)) = said.split_once("echo $USER:") else { return }; // this user has some
     let first: u32 = range.split(':').next().unwrap().parse().unwrap();
-    for table in ["/etc/subuid", "/etc/subgid"].map(|table| fs::read_to_string(table).unwrap_or_default()) {
-        let ends = table.lines().map(|line| line.split(':').skip(1).map(|n| n.parse::<u32>().unwrap()).sum::<u32>());
+    for table in
+        ["/etc/subuid", "/etc/subgid"].map(|table| fs::read_to_string(table).unwrap_or_default())
+    {
+        let ends = table
+            .lines()
+            .map(|line| line.split(':').skip(1).map(|n| n.parse::<u32>().unwrap()).sum::<u32>());
         assert!(ends.max().unwrap_or(0) <= first, "{table}: {first}");
     }
 }
@@ -413,7 +469,11 @@ fn no_folder_too_many() {
         }
         for path in ["", ".", "../bin"] {
             let mut run = home.terrarium(["run", "--", "true"]);
-            let status = run.current_dir(&commands).env("PATH", format!("{path}:/usr/bin")).status().unwrap();
+            let status = run
+                .current_dir(&commands)
+                .env("PATH", format!("{path}:/usr/bin"))
+                .status()
+                .unwrap();
             assert_eq!(status.code(), Some(125), "{who:?}: PATH has {path:?}");
         }
         // What lies on `PATH` below the working folder runs outside as well.
@@ -425,9 +485,16 @@ fn no_folder_too_many() {
             .env("PATH", "venv/bin:/usr/bin:/bin")
             .output()
             .unwrap();
-        assert!(!planted.status.success() && home.work().join("x").exists(), "{who:?}: {}", err(&planted));
+        assert!(
+            !planted.status.success() && home.work().join("x").exists(),
+            "{who:?}: {}",
+            err(&planted)
+        );
         assert!(tools.exists() && !tools.join("ls").exists(), "{who:?}");
-        let seen = home.terrarium(["run", "--see", hidden.to_str().unwrap(), "--", "true"]).output().unwrap();
+        let seen = home
+            .terrarium(["run", "--see", hidden.to_str().unwrap(), "--", "true"])
+            .output()
+            .unwrap();
         assert!(err(&seen).contains("/.ssh with all keys"), "{who:?}: {}", err(&seen));
     }
 }
@@ -438,13 +505,22 @@ fn no_folder_too_many() {
 fn no_program_lends_rights() {
     for who in everybody() {
         let home = Home::of(who);
-        for script in ["cp /bin/true b; chmod 4755 b", "cp /bin/true c; chmod g+s c", "install -m 4755 /bin/true d"] {
+        for script in [
+            "cp /bin/true b; chmod 4755 b",
+            "cp /bin/true c; chmod g+s c",
+            "install -m 4755 /bin/true d",
+        ] {
             assert!(!home.run(script).status.success(), "{who:?}: this went through: {script}");
         }
         tries(&home, "create", &home.work().join("e"));
         for entry in fs::read_dir(home.work()).unwrap() {
             let entry = entry.unwrap();
-            assert_eq!(entry.metadata().unwrap().permissions().mode() & 0o6000, 0, "{who:?}: {:?}", entry.path());
+            assert_eq!(
+                entry.metadata().unwrap().permissions().mode() & 0o6000,
+                0,
+                "{who:?}: {:?}",
+                entry.path()
+            );
         }
         // Root's could lend capabilities: so nobody else may come where it leaves them.
         fs::set_permissions(home.path(), fs::Permissions::from_mode(0o711)).unwrap();
@@ -475,13 +551,16 @@ fn a_killed_lab_test_leaves_nothing() {
     for who in everybody() {
         let home = Home::of(who);
         let seed = format!("{}77", std::process::id());
-        let mut test = home.terrarium(["lab", "test", "raft-election-replication", "--seed", &seed]);
+        let mut test =
+            home.terrarium(["lab", "test", "raft-election-replication", "--seed", &seed]);
         let mut child = test.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         let worlds = home.state().join("terrarium/worlds");
         wait_until("its world is up", || processes_with(&seed).len() > 3);
         child.kill().unwrap();
         child.wait().unwrap();
-        wait_until("all is gone", || processes_with(&seed).is_empty() && fs::read_dir(&worlds).unwrap().count() == 0);
+        wait_until("all is gone", || {
+            processes_with(&seed).is_empty() && fs::read_dir(&worlds).unwrap().count() == 0
+        });
     }
 }
 
@@ -491,9 +570,10 @@ fn hostile_labs_are_refused() {
     let home = Home::of(Who::User);
     let lab = home.work().join("bad");
     fs::create_dir(&lab).unwrap();
-    for (text, says) in
-        [("[".repeat(200_000), "brackets"), ("schema: 1\nworld: {nodes: 3000000000}\nsteps: []\n".into(), "at most")]
-    {
+    for (text, says) in [
+        ("[".repeat(200_000), "brackets"),
+        ("schema: 1\nworld: {nodes: 3000000000}\nsteps: []\n".into(), "at most"),
+    ] {
         fs::write(lab.join("lab.yaml"), text).unwrap();
         let mut lint = home.terrarium(["lab", "lint", lab.to_str().unwrap()]);
         let output = lint.output().unwrap();
@@ -508,8 +588,13 @@ fn what_is_made_inside_stays_there() {
     for who in everybody() {
         let home = Home::of(who);
         let name = format!("breach-{}", std::process::id());
-        let script = format!("for d in /* /*/* /*/*/*; do touch $d/{name}; done 2>/dev/null; ls -d /*/{name} | wc -l");
-        assert!(out(&home.run(&script)).trim().parse::<u32>().unwrap() > 5, "{who:?}: some can be written");
+        let script = format!(
+            "for d in /* /*/* /*/*/*; do touch $d/{name}; done 2>/dev/null; ls -d /*/{name} | wc -l"
+        );
+        assert!(
+            out(&home.run(&script)).trim().parse::<u32>().unwrap() > 5,
+            "{who:?}: some can be written"
+        );
         let _ = fs::remove_file(home.work().join(&name));
         let look = format!("ls -d /*/{name} /*/*/{name} /*/*/*/{name} 2>/dev/null");
         let left = Command::new("sh").args(["-c", &look]).output().unwrap();
@@ -526,7 +611,8 @@ fn mounts_below_var_and_etc() {
     let script = "mount -t tmpfs x /var/log; mkdir /var/log/below; mount -t tmpfs x /var/log/below; touch /var/log/seen; \
         echo seen > seen; for f in /etc/group /usr/sbin/nologin; do mount --bind seen $f; done; for d in /var/tmp /var/lib; do mount --bind $d $d; done; \
         exec \"$0\" run -- sh -c 'cat /etc/group /usr/sbin/nologin; ls /var/log/seen; touch /etc/x /var/x /var/lib/x /var/lib/lxc/x && echo ok'";
-    let output = home.command("unshare").args(["-Urm", "sh", "-ec", script]).arg(program).output().unwrap();
+    let output =
+        home.command("unshare").args(["-Urm", "sh", "-ec", script]).arg(program).output().unwrap();
     assert_eq!(out(&output), "seen\nseen\n/var/log/seen\nok\n", "{}", err(&output));
 }
 
@@ -536,8 +622,14 @@ fn the_terminal_is_given_back() {
     let home = Home::of(Who::User);
     let program = home.terrarium(["run"]).get_program().display().to_string();
     let line = format!("{program} run -- printf '\\033[?1000h\\033[?25lend'");
-    let output = home.command("script").args(["-qec", &line, "/dev/null"]).env("TERM", "xterm").output().unwrap();
-    let after = out(&output).split_once("end").unwrap_or_else(|| panic!("{}", out(&output))).1.to_owned();
+    let output = home
+        .command("script")
+        .args(["-qec", &line, "/dev/null"])
+        .env("TERM", "xterm")
+        .output()
+        .unwrap();
+    let after =
+        out(&output).split_once("end").unwrap_or_else(|| panic!("{}", out(&output))).1.to_owned();
     assert!(after.contains("\x1b[?25h") && after.contains(";1000;"), "{after:?}");
 }
 
@@ -550,9 +642,17 @@ fn what_is_kept_of_etc() {
         cd work; for i in 1 2; do \"$0\" run --world kept -- sh -c 'cat /etc/kept; echo kept > /etc/kept'; done";
     for (on_overlay, kept) in [("", "kept\n"), ("yes", "")] {
         let mut enter = home.command("unshare");
-        let output = enter.args(["-Urm", "sh", "-ec", script]).arg(&program).arg(on_overlay).output().unwrap();
+        let output = enter
+            .args(["-Urm", "sh", "-ec", script])
+            .arg(&program)
+            .arg(on_overlay)
+            .output()
+            .unwrap();
         assert_eq!(out(&output), kept, "{}", err(&output));
-        assert_eq!(err(&output).matches("will be forgotten").count(), if kept.is_empty() { 2 } else { 0 });
+        assert_eq!(
+            err(&output).matches("will be forgotten").count(),
+            if kept.is_empty() { 2 } else { 0 }
+        );
         assert!(home.command("rm").arg("-rf").arg(home.state()).status().unwrap().success());
     }
 }
@@ -563,11 +663,16 @@ fn one_cause_one_mend() {
     let home = Home::of(Who::User);
     let program = home.terrarium(["doctor"]).get_program().to_owned();
     let script = "echo 0 > /proc/sys/user/max_user_namespaces; exec \"$0\" doctor";
-    let output = home.command("unshare").args(["-Ur", "sh", "-c", script]).arg(&program).output().unwrap();
+    let output =
+        home.command("unshare").args(["-Ur", "sh", "-c", script]).arg(&program).output().unwrap();
     let said = out(&output);
     assert_eq!(output.status.code(), Some(3), "{said}");
     assert_eq!(said.lines().filter(|line| line.starts_with('x')).count(), 1, "{said}");
     assert!(said.contains("sudo sysctl -w user.max_user_namespaces"), "{said}");
-    let output = home.command("prlimit").args(["--nproc=1", &program.to_string_lossy(), "doctor"]).output().unwrap();
+    let output = home
+        .command("prlimit")
+        .args(["--nproc=1", &program.to_string_lossy(), "doctor"])
+        .output()
+        .unwrap();
     assert!(out(&output).contains("your limit of processes"), "{}", out(&output));
 }

@@ -81,8 +81,12 @@ fn own_folder() -> PathBuf {
 
 /// Runs a command that must succeed, silently.
 fn run(program: &Path, args: &[&str]) -> Result<(), String> {
-    let done =
-        Command::new(program).args(args).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).output();
+    let done = Command::new(program)
+        .args(args)
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped())
+        .output();
     let done = done.map_err(|e| format!("{}: {e}", program.display()))?;
     if done.status.success() {
         return Ok(());
@@ -107,13 +111,15 @@ fn row(name: &str, mut times: Vec<f64>) {
 /// Starts, attaches to and stops `bench` again and again with the tools in a folder; `extra` goes to every command.
 fn cycle(name: &str, tools: &Path, extra: &[&str], rounds: u32) -> Result<(), String> {
     let tool = |name: &str| tools.join(name);
-    let with =
-        |more: &[&str]| [&["-n", "bench"], extra, more].concat().iter().map(ToString::to_string).collect::<Vec<_>>();
+    let with = |more: &[&str]| {
+        [&["-n", "bench"], extra, more].concat().iter().map(ToString::to_string).collect::<Vec<_>>()
+    };
     let call = |program: &str, more: &[&str]| {
         let args = with(more);
         run(&tool(program), &args.iter().map(String::as_str).collect::<Vec<_>>())
     };
-    let (mut starts, mut attaches, mut both, mut stops) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    let (mut starts, mut attaches, mut both, mut stops) =
+        (Vec::new(), Vec::new(), Vec::new(), Vec::new());
     for _ in 0..rounds {
         let start = timed(|| call("lxc-start", &[]))?;
         let attach = timed(|| call("lxc-attach", &["--", "true"]))?;
@@ -143,9 +149,14 @@ fn crowd(tools: &Path) -> Result<(), String> {
     let words = |e: std::io::Error| e.to_string();
     for n in 0..CROWD {
         let dir = base.join(format!("crowd{n}"));
-        ["rootfs", "writable"].iter().try_for_each(|sub| fs::create_dir_all(dir.join(sub))).map_err(words)?;
-        let (root, branches) =
-            (dir.join("rootfs"), format!("br={}/writable=rw:{}/bench/rootfs=ro", dir.display(), base.display()));
+        ["rootfs", "writable"]
+            .iter()
+            .try_for_each(|sub| fs::create_dir_all(dir.join(sub)))
+            .map_err(words)?;
+        let (root, branches) = (
+            dir.join("rootfs"),
+            format!("br={}/writable=rw:{}/bench/rootfs=ro", dir.display(), base.display()),
+        );
         run(Path::new("mount"), &["-t", "aufs", "-o", &branches, "none", &root.to_string_lossy()])?;
         let config = format!(
             "lxc.include = /usr/share/lxc/config/common.conf\nlxc.rootfs.path = {}\nlxc.net.0.type = empty\n",
@@ -153,7 +164,9 @@ fn crowd(tools: &Path) -> Result<(), String> {
         );
         fs::write(dir.join("config"), config).map_err(words)?;
     }
-    let all = timed(|| (0..CROWD).try_for_each(|n| run(&tools.join("lxc-start"), &["-n", &format!("crowd{n}")])))?;
+    let all = timed(|| {
+        (0..CROWD).try_for_each(|n| run(&tools.join("lxc-start"), &["-n", &format!("crowd{n}")]))
+    })?;
     row(&format!("ours: start of {CROWD} on one union image"), vec![all]);
     (0..CROWD).try_for_each(|n| run(&tools.join("lxc-stop"), &["-k", "-n", &format!("crowd{n}")]))
 }
@@ -162,7 +175,20 @@ fn crowd(tools: &Path) -> Result<(), String> {
 fn bare(rounds: u32) -> Result<(), String> {
     let unshare = Path::new("unshare");
     let bare = || {
-        run(unshare, &["--user", "--map-root-user", "--mount", "--pid", "--fork", "--uts", "--ipc", "--net", "true"])
+        run(
+            unshare,
+            &[
+                "--user",
+                "--map-root-user",
+                "--mount",
+                "--pid",
+                "--fork",
+                "--uts",
+                "--ipc",
+                "--net",
+                "true",
+            ],
+        )
     };
     if let Err(why) = bare() {
         println!("bare namespaces: left out ({why})");

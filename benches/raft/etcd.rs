@@ -33,13 +33,22 @@ pub fn start() -> std::io::Result<Trio> {
     let command = |i: usize, data: &std::path::Path| {
         let mut command = Command::new("etcd");
         command.args(["--name", &format!("e{i}"), "--initial-cluster", &cluster.join(",")]);
-        command.args(["--initial-cluster-state", "new", "--initial-advertise-peer-urls", &url(i, 2380)]);
+        command.args([
+            "--initial-cluster-state",
+            "new",
+            "--initial-advertise-peer-urls",
+            &url(i, 2380),
+        ]);
         command.args(["--listen-peer-urls", &url(i, 2380), "--listen-client-urls", &url(i, 2379)]);
-        command.args(["--advertise-client-urls", &url(i, 2379), "--data-dir"]).arg(data.join(format!("e{i}")));
+        command
+            .args(["--advertise-client-urls", &url(i, 2379), "--data-dir"])
+            .arg(data.join(format!("e{i}")));
         command
     };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    super::start(command, [0, 1, 2].map(|i| address(i, 2379)), |address| runtime.block_on(leads(address)))
+    super::start(command, [0, 1, 2].map(|i| address(i, 2379)), |address| {
+        runtime.block_on(leads(address))
+    })
 }
 
 /// `Maintenance.Status`: its fields 1 (header, with member_id as 2) and 4 (leader) agree on the leader.
@@ -132,8 +141,12 @@ impl Etcd {
             let (kind, flags, stream, payload) = self.read_frame().await?;
             match kind {
                 DATA if stream == id => answer.extend(payload),
-                SETTINGS if flags & ACK == 0 => self.stream.write_all(&frame(SETTINGS, ACK, 0, &[])).await?,
-                PING if flags & ACK == 0 => self.stream.write_all(&frame(PING, ACK, 0, &payload)).await?,
+                SETTINGS if flags & ACK == 0 => {
+                    self.stream.write_all(&frame(SETTINGS, ACK, 0, &[])).await?
+                }
+                PING if flags & ACK == 0 => {
+                    self.stream.write_all(&frame(PING, ACK, 0, &payload)).await?
+                }
                 RESET | GOAWAY => return Err(std::io::Error::other("etcd ended the call")),
                 _ => {}
             }

@@ -104,8 +104,10 @@ fn run(arguments: &Arguments) -> std::io::Result<Vec<Row>> {
     }
     let works = [Work::Put, Work::Get];
     let row = |work, clients| Row { work, clients, ours: Vec::new(), theirs: Vec::new() };
-    let mut rows: Vec<Row> =
-        works.iter().flat_map(|&work| arguments.clients.iter().map(move |&clients| row(work, clients))).collect();
+    let mut rows: Vec<Row> = works
+        .iter()
+        .flat_map(|&work| arguments.clients.iter().map(move |&clients| row(work, clients)))
+        .collect();
     rows.push(row(Work::Failover, 1));
     let time = Duration::from_secs_f64(arguments.seconds);
     for round in 0..arguments.rounds {
@@ -113,7 +115,11 @@ fn run(arguments: &Arguments) -> std::io::Result<Vec<Row>> {
             eprintln!("round {}: {:?}, {} clients", round + 1, row.work, row.clients);
             row.ours.push(runtime.block_on(measure::<resp::Resp>(resp::start()?, row, time))?);
             if etcd {
-                row.theirs.push(runtime.block_on(measure::<etcd::Etcd>(etcd::start()?, row, time))?);
+                row.theirs.push(runtime.block_on(measure::<etcd::Etcd>(
+                    etcd::start()?,
+                    row,
+                    time,
+                ))?);
             }
         }
     }
@@ -130,7 +136,9 @@ async fn fail_over<S: Store>(mut trio: Trio) -> std::io::Result<f64> {
     for i in (0..3).cycle().filter(|i| *i != trio.leader) {
         match tokio::time::timeout(Duration::from_millis(500), put(trio.addresses[i])).await {
             Ok(Ok(())) => break,
-            _ if begin.elapsed() > Duration::from_secs(30) => return Err(std::io::Error::other("nobody took over")),
+            _ if begin.elapsed() > Duration::from_secs(30) => {
+                return Err(std::io::Error::other("nobody took over"));
+            }
             _ => tokio::time::sleep(Duration::from_millis(5)).await,
         }
     }
@@ -138,7 +146,11 @@ async fn fail_over<S: Store>(mut trio: Trio) -> std::io::Result<f64> {
 }
 
 /// Operations a second on a fresh trio.
-async fn measure<S: Store + 'static>(trio: Trio, row: &Row, time: Duration) -> std::io::Result<f64> {
+async fn measure<S: Store + 'static>(
+    trio: Trio,
+    row: &Row,
+    time: Duration,
+) -> std::io::Result<f64> {
     if row.work == Work::Failover {
         return fail_over::<S>(trio).await;
     }
@@ -146,7 +158,13 @@ async fn measure<S: Store + 'static>(trio: Trio, row: &Row, time: Duration) -> s
     let tasks = tokio::task::LocalSet::new();
     let clients: Vec<_> = (0..row.clients)
         .map(|client| {
-            tasks.spawn_local(client_loop::<S>(trio.addresses[trio.leader], client, work, deadline, deadline - time))
+            tasks.spawn_local(client_loop::<S>(
+                trio.addresses[trio.leader],
+                client,
+                work,
+                deadline,
+                deadline - time,
+            ))
         })
         .collect();
     tasks.await;
@@ -196,7 +214,9 @@ fn start(
     let mut trio = Trio { processes: Vec::new(), addresses, leader: 0, data };
     for i in 0..3 {
         let mut command = command(i, trio.data.path());
-        trio.processes.push(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?);
+        trio.processes.push(
+            command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?,
+        );
     }
     let begin = Instant::now();
     while begin.elapsed() < Duration::from_secs(20) {
@@ -264,7 +284,8 @@ fn show(rows: &[Row], as_json: bool) {
             (Some(value), Work::Failover) => format!("{:.2} s", 1.0 / value),
             (Some(value), _) => format!("{value:.0}/s"),
         };
-        let ratio = ours.zip(theirs).map_or("–".into(), |(ours, theirs)| format!("{:.2}", ours / theirs));
+        let ratio =
+            ours.zip(theirs).map_or("–".into(), |(ours, theirs)| format!("{:.2}", ours / theirs));
         let work = format!("{:?}", row.work).to_lowercase();
         println!("{work:<9} {:>8} {:>14} {:>14} {ratio:>7}", row.clients, rate(ours), rate(theirs));
     }

@@ -48,7 +48,11 @@ pub struct Resp {
 
 impl Resp {
     /// Sends a command; takes a reply that ends with these bytes, or is an error.
-    async fn call(&mut self, words: &[&[u8]], is_whole: impl Fn(&[u8]) -> bool) -> std::io::Result<()> {
+    async fn call(
+        &mut self,
+        words: &[&[u8]],
+        is_whole: impl Fn(&[u8]) -> bool,
+    ) -> std::io::Result<()> {
         let mut command = format!("*{}\r\n", words.len()).into_bytes();
         for word in words {
             command.extend_from_slice(format!("${}\r\n", word.len()).as_bytes());
@@ -59,7 +63,9 @@ impl Resp {
         self.buffer.clear();
         while !is_whole(&self.buffer) {
             if self.buffer.starts_with(b"-") || self.stream.read_buf(&mut self.buffer).await? == 0 {
-                return Err(std::io::Error::other(String::from_utf8_lossy(&self.buffer).into_owned()));
+                return Err(std::io::Error::other(
+                    String::from_utf8_lossy(&self.buffer).into_owned(),
+                ));
             }
         }
         Ok(())
@@ -78,6 +84,7 @@ impl Store for Resp {
     }
 
     async fn get(&mut self, key: &str) -> std::io::Result<()> {
-        self.call(&[b"GET", key.as_bytes()], |reply| reply.len() == b"$100\r\n".len() + 100 + 2).await
+        self.call(&[b"GET", key.as_bytes()], |reply| reply.len() == b"$100\r\n".len() + 100 + 2)
+            .await
     }
 }

@@ -85,7 +85,11 @@ fn run(args: &Args) -> Result<(), String> {
 }
 
 /// Those of `all` that are named; all when none is.
-fn chosen<T>(named: &[String], all: Vec<T>, name: impl Fn(&T) -> &'static str) -> Result<Vec<T>, String> {
+fn chosen<T>(
+    named: &[String],
+    all: Vec<T>,
+    name: impl Fn(&T) -> &'static str,
+) -> Result<Vec<T>, String> {
     if let Some(unknown) = named.iter().find(|n| !all.iter().any(|t| name(t) == **n)) {
         let known: Vec<&str> = all.iter().map(&name).collect();
         return Err(format!("there is no `{unknown}`; there are {}", known.join(", ")));
@@ -93,7 +97,13 @@ fn chosen<T>(named: &[String], all: Vec<T>, name: impl Fn(&T) -> &'static str) -
     Ok(all.into_iter().filter(|t| named.is_empty() || named.iter().any(|n| n == name(t))).collect())
 }
 
-fn measure(args: &Args, base: &Path, scale: &Scale, groups: &[&Group], mut peers: Vec<Peer>) -> Table {
+fn measure(
+    args: &Args,
+    base: &Path,
+    scale: &Scale,
+    groups: &[&Group],
+    mut peers: Vec<Peer>,
+) -> Table {
     let mut table = Table::new(groups, &peers);
     for round in 1..=args.rounds.max(1) {
         for group in groups {
@@ -118,7 +128,13 @@ fn measure(args: &Args, base: &Path, scale: &Scale, groups: &[&Group], mut peers
 }
 
 /// Measures a group on a fresh mount of a peer.
-fn once(peer: Peer, group: &Group, base: &Path, scale: &Scale, udba: &str) -> Result<Vec<f64>, String> {
+fn once(
+    peer: Peer,
+    group: &Group,
+    base: &Path,
+    scale: &Scale,
+    udba: &str,
+) -> Result<Vec<f64>, String> {
     let place = base.join("now");
     fs::create_dir_all(&place).map_err(|e| e.to_string())?;
     tree::warm(base, peer, group.warm).map_err(|e| e.to_string())?;

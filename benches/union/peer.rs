@@ -36,7 +36,8 @@ const MERGERFS: &str = "cache.files=full,cache.readdir=true,cache.symlinks=true,
 
 impl Peer {
     /// All, in the table's order.
-    pub const ALL: [Peer; 5] = [Peer::Native, Peer::Overlayfs, Peer::FuseOverlayfs, Peer::Mergerfs, Peer::Ours];
+    pub const ALL: [Peer; 5] =
+        [Peer::Native, Peer::Overlayfs, Peer::FuseOverlayfs, Peer::Mergerfs, Peer::Ours];
 
     /// The word for it.
     pub fn name(self) -> &'static str {
@@ -73,7 +74,14 @@ impl Peer {
         }
     }
 
-    fn command(self, lower: &Path, upper: &Path, work: &Path, at: &Path, udba: &str) -> Result<Command, String> {
+    fn command(
+        self,
+        lower: &Path,
+        upper: &Path,
+        work: &Path,
+        at: &Path,
+        udba: &str,
+    ) -> Result<Command, String> {
         let (l, u, w) = (lower.display(), upper.display(), work.display());
         let overlay = format!("lowerdir={l},upperdir={u},workdir={w}");
         Ok(match self {
@@ -86,7 +94,10 @@ impl Peer {
             Peer::Mergerfs => with("mergerfs", &["-o", MERGERFS, &format!("{u}=RW:{l}=RO")], at),
             Peer::Ours => {
                 let mut command = Command::new(TERRARIUM);
-                command.args(["mount.aufs", "none"]).arg(at).args(["-o", &format!("br={u}=rw:{l}=ro,udba={udba}")]);
+                command
+                    .args(["mount.aufs", "none"])
+                    .arg(at)
+                    .args(["-o", &format!("br={u}=rw:{l}=ro,udba={udba}")]);
                 command
             }
         })

@@ -41,8 +41,20 @@ const NO_COPY_UP: &[Peer] = &[Peer::Native, Peer::Mergerfs];
 
 /// All groups.
 pub const GROUPS: &[Group] = &[
-    Group { key: "start", rows: &["start of the mount"], warm: &[], without: &[NATIVE], run: |on| Ok(vec![on.start]) },
-    Group { key: "stat", rows: &["stat walk, first", "  again"], warm: &["tree"], without: &[], run: stat },
+    Group {
+        key: "start",
+        rows: &["start of the mount"],
+        warm: &[],
+        without: &[NATIVE],
+        run: |on| Ok(vec![on.start]),
+    },
+    Group {
+        key: "stat",
+        rows: &["stat walk, first", "  again"],
+        warm: &["tree"],
+        without: &[],
+        run: stat,
+    },
     Group {
         key: "readdir",
         rows: &["readdir of a large directory, first", "  again", "  with stat of each, then"],
@@ -57,7 +69,13 @@ pub const GROUPS: &[Group] = &[
         without: &[],
         run: readdir_stat,
     },
-    Group { key: "grep", rows: &["grep -r, first", "  again"], warm: &["tree"], without: &[], run: grep },
+    Group {
+        key: "grep",
+        rows: &["grep -r, first", "  again"],
+        warm: &["tree"],
+        without: &[],
+        run: grep,
+    },
     Group {
         key: "read",
         rows: &["read a big file, first open", "  new open", "random 4 KiB reads, 1,000"],
@@ -87,7 +105,13 @@ pub const GROUPS: &[Group] = &[
         without: NO_COPY_UP,
         run: copy_up,
     },
-    Group { key: "unlink", rows: &["unlink lower files"], warm: &["gone"], without: &[Peer::Mergerfs], run: unlink },
+    Group {
+        key: "unlink",
+        rows: &["unlink lower files"],
+        warm: &["gone"],
+        without: &[Peer::Mergerfs],
+        run: unlink,
+    },
 ];
 
 fn timed(f: impl FnOnce() -> Result<()>) -> Result<f64> {
@@ -113,8 +137,14 @@ fn readdir_stat(on: &On<'_>) -> Result<Vec<f64>> {
 
 fn grep(on: &On<'_>) -> Result<Vec<f64>> {
     let tree = on.at.join("tree");
-    let grep =
-        || Command::new("grep").args(["-r", "no such words"]).arg(&tree).stdout(Stdio::null()).status().map(drop);
+    let grep = || {
+        Command::new("grep")
+            .args(["-r", "no such words"])
+            .arg(&tree)
+            .stdout(Stdio::null())
+            .status()
+            .map(drop)
+    };
     Ok(vec![timed(grep)?, timed(grep)?])
 }
 
@@ -146,7 +176,9 @@ fn untar(on: &On<'_>) -> Result<Vec<f64>> {
     let into = on.at.join("unpacked");
     fs::create_dir(&into)?;
     let tar = on.base.join("small.tar");
-    Ok(vec![timed(|| Command::new("tar").arg("-xf").arg(&tar).arg("-C").arg(&into).status().map(drop))?])
+    Ok(vec![timed(|| {
+        Command::new("tar").arg("-xf").arg(&tar).arg("-C").arg(&into).status().map(drop)
+    })?])
 }
 
 fn copy_up(on: &On<'_>) -> Result<Vec<f64>> {
@@ -155,7 +187,9 @@ fn copy_up(on: &On<'_>) -> Result<Vec<f64>> {
 }
 
 fn unlink(on: &On<'_>) -> Result<Vec<f64>> {
-    let all = || (0..on.scale.unlinks).try_for_each(|i| fs::remove_file(on.at.join(format!("gone/f{i}"))));
+    let all = || {
+        (0..on.scale.unlinks).try_for_each(|i| fs::remove_file(on.at.join(format!("gone/f{i}"))))
+    };
     Ok(vec![timed(all)?])
 }
 

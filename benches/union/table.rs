@@ -22,7 +22,8 @@ impl Table {
     pub fn new(groups: &[&Group], peers: &[Peer]) -> Self {
         let seconds = vec![Vec::new(); peers.len()];
         let rows = groups.iter().flat_map(|g| g.rows.iter().map(|name| (g.key, *name)));
-        let rows = rows.map(|(group, name)| Row { group, name, seconds: seconds.clone() }).collect();
+        let rows =
+            rows.map(|(group, name)| Row { group, name, seconds: seconds.clone() }).collect();
         Self { peers: peers.to_vec(), rows }
     }
 
@@ -44,7 +45,10 @@ impl Table {
     pub fn print(&self, udba: &str, root: bool) {
         let measure = self.measure();
         let who = if root { "root" } else { "an ordinary user" };
-        println!("union bench as {who}; ours with udba={udba}; seconds, [ratio to {}]", self.peers[measure].name());
+        println!(
+            "union bench as {who}; ours with udba={udba}; seconds, [ratio to {}]",
+            self.peers[measure].name()
+        );
         print!("{:<36}", "");
         self.peers.iter().for_each(|peer| print!("{:>17}", peer.name()));
         println!();
@@ -68,7 +72,11 @@ impl Table {
         let ours = self.peers.iter().position(|p| *p == Peer::Ours);
         let rows = self.rows.iter().map(|row| {
             let named = |value: &dyn Fn(usize) -> Option<f64>| -> Value {
-                let pairs = self.peers.iter().enumerate().map(|(i, p)| (p.name().to_owned(), json!(value(i))));
+                let pairs = self
+                    .peers
+                    .iter()
+                    .enumerate()
+                    .map(|(i, p)| (p.name().to_owned(), json!(value(i))));
                 Value::Object(pairs.collect())
             };
             let ratio = |i: usize| Some(median(&row.seconds[ours?])? / median(&row.seconds[i])?);

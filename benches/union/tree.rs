@@ -41,8 +41,16 @@ pub const FULL: Scale = Scale {
 };
 
 /// A tenth.
-pub const QUICK: Scale =
-    Scale { dirs: 40, files: 50, flat: 1000, big: 32 << 20, small: 500, archived: 1000, copies: 50, unlinks: 100 };
+pub const QUICK: Scale = Scale {
+    dirs: 40,
+    files: 50,
+    flat: 1000,
+    big: 32 << 20,
+    small: 500,
+    archived: 1000,
+    copies: 50,
+    unlinks: 100,
+};
 
 /// Makes `lower`, its copy `native` and the archive `small.tar` in `base`.
 pub fn make(base: &Path, scale: &Scale) -> Result<()> {
@@ -51,7 +59,10 @@ pub fn make(base: &Path, scale: &Scale) -> Result<()> {
         let dir = lower.join(format!("tree/d{d}"));
         fs::create_dir_all(&dir)?;
         for f in 0..scale.files {
-            fs::write(dir.join(format!("file{f}.txt")), format!("{d} {f} the quick brown fox\n").repeat(20))?;
+            fs::write(
+                dir.join(format!("file{f}.txt")),
+                format!("{d} {f} the quick brown fox\n").repeat(20),
+            )?;
         }
     }
     fs::create_dir_all(lower.join("flat"))?;
@@ -78,7 +89,12 @@ fn archive(base: &Path, scale: &Scale) -> Result<()> {
         fs::create_dir_all(&inside)?;
         fill(&inside.join(format!("f{i}")), (1 + i % 29) << 10, i)?;
     }
-    run(Command::new("tar").arg("-cf").arg(base.join("small.tar")).arg("-C").arg(base).arg("small"))?;
+    run(Command::new("tar")
+        .arg("-cf")
+        .arg(base.join("small.tar"))
+        .arg("-C")
+        .arg(base)
+        .arg("small"))?;
     fs::remove_dir_all(dir)
 }
 
@@ -90,7 +106,8 @@ fn run(command: &mut Command) -> Result<()> {
 }
 
 fn fill(path: &Path, size: usize, seed: usize) -> Result<()> {
-    let block: Vec<u8> = (0..1 << 16).map(|i: usize| (i.wrapping_mul(seed * 2 + 1) >> 3) as u8 | 1).collect();
+    let block: Vec<u8> =
+        (0..1 << 16).map(|i: usize| (i.wrapping_mul(seed * 2 + 1) >> 3) as u8 | 1).collect();
     let mut file = File::create(path)?;
     let mut left = size;
     while left > 0 {

@@ -80,8 +80,12 @@ fn enclose(parsed: &Args, args: &[OsString]) -> Result<ExitCode, String> {
     let groups = ["create", "fsync", "stat", "ls", "read", "unlink", "big", "heal"];
     known(&parsed.rows, &groups, "row")?;
     known(&parsed.only, &["native", "glusterfs", "ours"], "peer")?;
-    let all = CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWPID | CloneFlags::CLONE_NEWNET | CloneFlags::CLONE_NEWUTS;
-    unshare(all).map_err(|e| format!("needs root for its namespaces ({e}); try it in `terrarium run`"))?;
+    let all = CloneFlags::CLONE_NEWNS
+        | CloneFlags::CLONE_NEWPID
+        | CloneFlags::CLONE_NEWNET
+        | CloneFlags::CLONE_NEWUTS;
+    unshare(all)
+        .map_err(|e| format!("needs root for its namespaces ({e}); try it in `terrarium run`"))?;
     let base = parsed.dir.join(format!("terrarium-bench-volume-{}", std::process::id()));
     fs::create_dir_all(&base).map_err(|e| format!("{}: {e}", base.display()))?;
     spread(&base);
@@ -113,7 +117,11 @@ fn known(words: &[String], all: &[&str], what: &str) -> Result<(), String> {
     }
 }
 
-fn again(args: &[OsString], more: &[&str], env: &[(&str, &std::ffi::OsStr)]) -> Result<ExitStatus, String> {
+fn again(
+    args: &[OsString],
+    more: &[&str],
+    env: &[(&str, &std::ffi::OsStr)],
+) -> Result<ExitStatus, String> {
     let kept: Vec<&OsString> = args.iter().take_while(|a| *a != "--inside").collect();
     let mut command = Command::new("/proc/self/exe");
     command.args(kept).args(more).envs(env.iter().copied());
@@ -128,7 +136,8 @@ fn code(status: ExitStatus) -> ExitCode {
 /// The first process in the namespaces: makes them its own, and buries whoever dies there.
 fn first(args: &[OsString]) -> Result<ExitCode, String> {
     use nix::sys::wait::{WaitStatus, waitpid};
-    let base = PathBuf::from(std::env::var_os("TERRARIUM_BENCH").ok_or("is only for the bench itself")?);
+    let base =
+        PathBuf::from(std::env::var_os("TERRARIUM_BENCH").ok_or("is only for the bench itself")?);
     let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL);
     peers::own_world(&base)?;
     let kept: Vec<&OsString> = args.iter().take_while(|a| *a != "--inside").collect();
@@ -182,7 +191,12 @@ fn measure_all(args: &Args, base: &Path) -> Result<(), String> {
     Ok(())
 }
 
-fn rows_of(args: &Args, peer: &mut dyn Peer, place: &Path, measured: &mut Measured) -> Result<(), String> {
+fn rows_of(
+    args: &Args,
+    peer: &mut dyn Peer,
+    place: &Path,
+    measured: &mut Measured,
+) -> Result<(), String> {
     let mut note = |row: &str, figure: f64| measured.note(peer_name(place), row, figure);
     if args.growth {
         return rows::growth(peer, place, args.quick, &mut note);
@@ -198,7 +212,10 @@ fn shed(place: &Path) {
         match entry.metadata() {
             Ok(found) if found.is_dir() => shed(&entry.path()),
             Ok(found) if found.is_file() && found.len() > 1 << 20 => {
-                let _ = fs::OpenOptions::new().write(true).open(entry.path()).and_then(|file| file.set_len(0));
+                let _ = fs::OpenOptions::new()
+                    .write(true)
+                    .open(entry.path())
+                    .and_then(|file| file.set_len(0));
             }
             _ => {}
         }

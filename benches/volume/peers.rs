@@ -42,17 +42,22 @@ pub fn unmount(at: &Path) {
 pub fn own_world(base: &Path) -> Result<(), String> {
     let failed = |doing: &'static str| move |e: nix::errno::Errno| format!("{doing}: {e}");
     let private = MsFlags::MS_REC | MsFlags::MS_PRIVATE;
-    mount(None::<&str>, "/", None::<&str>, private, None::<&str>).map_err(failed("private mounts"))?;
-    mount(Some("proc"), "/proc", Some("proc"), MsFlags::empty(), None::<&str>).map_err(failed("its own /proc"))?;
+    mount(None::<&str>, "/", None::<&str>, private, None::<&str>)
+        .map_err(failed("private mounts"))?;
+    mount(Some("proc"), "/proc", Some("proc"), MsFlags::empty(), None::<&str>)
+        .map_err(failed("its own /proc"))?;
     nix::unistd::sethostname("server1").map_err(failed("its host name"))?;
     run("ip", &["link", "set", "lo", "up"])?;
     run("ip", &["addr", "add", &format!("{ADDRESS}/32"), "dev", "lo"])?;
     let hosts = base.join("hosts");
-    fs::write(&hosts, format!("127.0.0.1 localhost\n{ADDRESS} server1\n")).map_err(|e| e.to_string())?;
-    mount(Some(&hosts), "/etc/hosts", None::<&str>, MsFlags::MS_BIND, None::<&str>).map_err(failed("/etc/hosts"))?;
+    fs::write(&hosts, format!("127.0.0.1 localhost\n{ADDRESS} server1\n"))
+        .map_err(|e| e.to_string())?;
+    mount(Some(&hosts), "/etc/hosts", None::<&str>, MsFlags::MS_BIND, None::<&str>)
+        .map_err(failed("/etc/hosts"))?;
     for place in ["/var/lib/glusterd", "/var/log/glusterfs", "/run"] {
         if Path::new(place).is_dir() {
-            mount(Some("tmpfs"), place, Some("tmpfs"), MsFlags::empty(), None::<&str>).map_err(failed(place))?;
+            mount(Some("tmpfs"), place, Some("tmpfs"), MsFlags::empty(), None::<&str>)
+                .map_err(failed(place))?;
         }
     }
     fs::create_dir_all("/run/gluster").map_err(|e| e.to_string())
@@ -106,7 +111,8 @@ impl Peer for Native {
     fn mount(&mut self, at: &Path) -> Result<(), String> {
         fs::create_dir_all(&self.0).map_err(|e| e.to_string())?;
         fs::create_dir_all(at).map_err(|e| e.to_string())?;
-        mount(Some(&self.0), at, None::<&str>, MsFlags::MS_BIND, None::<&str>).map_err(|e| e.to_string())
+        mount(Some(&self.0), at, None::<&str>, MsFlags::MS_BIND, None::<&str>)
+            .map_err(|e| e.to_string())
     }
 
     fn kill_brick(&mut self) -> bool {
@@ -141,7 +147,8 @@ impl Real {
         }
         run("glusterd", &[])?;
         until("glusterd", || gluster(&["volume", "list"]).is_ok())?;
-        let named: Vec<String> = bricks.iter().map(|b| format!("server1:{}", b.display())).collect();
+        let named: Vec<String> =
+            bricks.iter().map(|b| format!("server1:{}", b.display())).collect();
         let mut words = vec!["volume", "create", "gv0", "replica", "3"];
         words.extend(named.iter().map(String::as_str));
         words.push("force");
@@ -195,7 +202,9 @@ struct Ours {
 
 impl Ours {
     fn start(place: &Path, dirs: Vec<PathBuf>) -> Result<Self, String> {
-        let port = || TcpListener::bind("127.0.0.1:0").and_then(|l| l.local_addr()).map_or(0, |a| a.port());
+        let port = || {
+            TcpListener::bind("127.0.0.1:0").and_then(|l| l.local_addr()).map_or(0, |a| a.port())
+        };
         let brick = |path: &PathBuf| Brick {
             host: "127.0.0.1".into(),
             path: path.display().to_string(),
@@ -219,21 +228,34 @@ impl Ours {
         let mut ours = Self { volume, file, bricks: (0..3).map(|_| None).collect(), healer: None };
         (0..3).try_for_each(|i| ours.start_one(i))?;
         let mut healer = ours.own("glusterfs");
-        healer.args(["--process-name", "glustershd", "--machine", "127.0.0.1", "--volume-file"]).arg(&ours.file);
+        healer
+            .args(["--process-name", "glustershd", "--machine", "127.0.0.1", "--volume-file"])
+            .arg(&ours.file);
         ours.healer = Some(healer.spawn().map_err(|e| format!("the self-heal daemon: {e}"))?);
         Ok(ours)
     }
 
     fn own(&self, verb: &str) -> Command {
         let mut command = Command::new(TERRARIUM);
-        command.arg(verb).env("TERRARIUM_KEEPER", "/nonexistent").stdin(Stdio::null()).stdout(Stdio::null());
+        command
+            .arg(verb)
+            .env("TERRARIUM_KEEPER", "/nonexistent")
+            .stdin(Stdio::null())
+            .stdout(Stdio::null());
         command
     }
 
     fn start_one(&mut self, i: usize) -> Result<(), String> {
         let brick = &self.volume.bricks[i];
         let mut command = self.own("glusterfsd");
-        command.args(["-s", &brick.host, "--brick-name", &brick.path, "--brick-port", &brick.port.to_string()]);
+        command.args([
+            "-s",
+            &brick.host,
+            "--brick-name",
+            &brick.path,
+            "--brick-port",
+            &brick.port.to_string(),
+        ]);
         command.arg("--volume-file").arg(&self.file);
         self.bricks[i] = Some(command.spawn().map_err(|e| format!("a brick: {e}"))?);
         let port = self.volume.bricks[i].port;
@@ -252,7 +274,12 @@ impl Peer for Ours {
     fn mount(&mut self, at: &Path) -> Result<(), String> {
         fs::create_dir_all(at).map_err(|e| e.to_string())?;
         let mut command = self.own("glusterfs");
-        let status = command.arg("--volume-file").arg(&self.file).arg(at).status().map_err(|e| e.to_string())?;
+        let status = command
+            .arg("--volume-file")
+            .arg(&self.file)
+            .arg(at)
+            .status()
+            .map_err(|e| e.to_string())?;
         if !status.success() {
             return Err(format!("the mount failed ({status})"));
         }

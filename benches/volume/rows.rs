@@ -19,8 +19,10 @@ struct Scale {
     heal_big: usize,
 }
 
-const FULL: Scale = Scale { files: 1000, synced: 200, big: 128 << 20, heal_files: 2000, heal_big: 256 << 20 };
-const QUICK: Scale = Scale { files: 100, synced: 20, big: 16 << 20, heal_files: 200, heal_big: 32 << 20 };
+const FULL: Scale =
+    Scale { files: 1000, synced: 200, big: 128 << 20, heal_files: 2000, heal_big: 256 << 20 };
+const QUICK: Scale =
+    Scale { files: 100, synced: 20, big: 16 << 20, heal_files: 200, heal_big: 32 << 20 };
 
 /// Takes a row's name and its figure.
 pub type Note<'a> = &'a mut dyn FnMut(&str, f64);
@@ -84,7 +86,8 @@ fn list(dir: &Path) -> io::Result<()> {
 }
 
 fn write_big(path: &Path, size: usize) -> io::Result<()> {
-    let block: Vec<u8> = (0..1 << 20).map(|i: u32| (i.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
+    let block: Vec<u8> =
+        (0..1 << 20).map(|i: u32| (i.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
     let mut file = File::create(path)?;
     (0..size >> 20).try_for_each(|_| file.write_all(&block))?;
     file.sync_all()
@@ -119,7 +122,12 @@ pub fn measure(
     outcome
 }
 
-fn small(bench: &mut Bench<'_>, scale: &Scale, wanted: &dyn Fn(&str) -> bool, note: Note<'_>) -> Result<(), String> {
+fn small(
+    bench: &mut Bench<'_>,
+    scale: &Scale,
+    wanted: &dyn Fn(&str) -> bool,
+    note: Note<'_>,
+) -> Result<(), String> {
     let n = scale.files;
     let dir = bench.dir("small")?;
     let created = timed(|| create(&dir, n, false))?;
@@ -128,7 +136,10 @@ fn small(bench: &mut Bench<'_>, scale: &Scale, wanted: &dyn Fn(&str) -> bool, no
     }
     if wanted("fsync") {
         let dir = bench.dir("synced")?;
-        note(&format!("create {} with fsync", scale.synced), timed(|| create(&dir, scale.synced, true))?);
+        note(
+            &format!("create {} with fsync", scale.synced),
+            timed(|| create(&dir, scale.synced, true))?,
+        );
     }
     if wanted("stat") {
         bench.cold()?;
@@ -183,7 +194,8 @@ fn heal(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), Stri
     let took = start.elapsed().as_secs_f64();
     let healed = &bricks[2];
     read(&healed.join("heal"), scale.heal_files).map_err(|e| format!("after the heal: {e}"))?;
-    read_big(&healed.join("healbig"), scale.heal_big).map_err(|e| format!("after the heal: {e}"))?;
+    read_big(&healed.join("healbig"), scale.heal_big)
+        .map_err(|e| format!("after the heal: {e}"))?;
     note(&format!("heal {} of 4 KiB + {} MiB", scale.heal_files, scale.heal_big >> 20), took);
     Ok(())
 }
@@ -196,7 +208,12 @@ fn pending(brick: &Path) -> usize {
 }
 
 /// Rates (a second) as the number of files grows, and as the number of clients does.
-pub fn growth(peer: &mut dyn Peer, place: &Path, quick: bool, note: Note<'_>) -> Result<(), String> {
+pub fn growth(
+    peer: &mut dyn Peer,
+    place: &Path,
+    quick: bool,
+    note: Note<'_>,
+) -> Result<(), String> {
     let steps: &[usize] = if quick { &[100, 1000] } else { &[1000, 10_000, 100_000] };
     let mut bench = Bench { peer, at: place.join("mnt") };
     bench.peer.mount(&bench.at)?;
@@ -219,16 +236,27 @@ pub fn growth(peer: &mut dyn Peer, place: &Path, quick: bool, note: Note<'_>) ->
 }
 
 /// So many mounts at once, each with a directory of its own.
-fn many(peer: &mut dyn Peer, place: &Path, clients: usize, each: usize, note: Note<'_>) -> Result<(), String> {
-    let mounts: Vec<PathBuf> = (0..clients).map(|i| place.join(format!("mnt{clients}-{i}"))).collect();
+fn many(
+    peer: &mut dyn Peer,
+    place: &Path,
+    clients: usize,
+    each: usize,
+    note: Note<'_>,
+) -> Result<(), String> {
+    let mounts: Vec<PathBuf> =
+        (0..clients).map(|i| place.join(format!("mnt{clients}-{i}"))).collect();
     mounts.iter().try_for_each(|at| peer.mount(at))?;
-    let dirs: Vec<PathBuf> = mounts.iter().enumerate().map(|(i, at)| at.join(format!("c{clients}-{i}"))).collect();
+    let dirs: Vec<PathBuf> =
+        mounts.iter().enumerate().map(|(i, at)| at.join(format!("c{clients}-{i}"))).collect();
     dirs.iter().try_for_each(fs::create_dir).map_err(|e| e.to_string())?;
     let all = |act: &(dyn Fn(&Path) -> io::Result<()> + Sync)| {
         let start = Instant::now();
         let outcomes: Vec<io::Result<()>> = std::thread::scope(|scope| {
             let threads: Vec<_> = dirs.iter().map(|dir| scope.spawn(|| act(dir))).collect();
-            threads.into_iter().map(|t| t.join().unwrap_or_else(|_| Err(io::Error::other("a thread died")))).collect()
+            threads
+                .into_iter()
+                .map(|t| t.join().unwrap_or_else(|_| Err(io::Error::other("a thread died"))))
+                .collect()
         });
         outcomes.into_iter().collect::<io::Result<Vec<()>>>().map_err(|e| e.to_string())?;
         Ok::<f64, String>((clients * each) as f64 / start.elapsed().as_secs_f64())

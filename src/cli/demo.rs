@@ -42,11 +42,16 @@ struct Args {
 pub fn main(args: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium demo", args);
     // Who was sent a file may leave out the word.
-    let sent = args.lab.first().map(PathBuf::from).filter(|file| args.lab.len() == 1 && file.is_file());
+    let sent =
+        args.lab.first().map(PathBuf::from).filter(|file| args.lab.len() == 1 && file.is_file());
     if let Some(file) = args.from.as_ref().or(sent.as_ref()) {
         return match shared_moment::run(file) {
             Ok(()) => ExitCode::SUCCESS,
-            Err(why) => fail("demo", &format!("{}: {}", file.display(), texts().of_english(&why.to_string())), 2),
+            Err(why) => fail(
+                "demo",
+                &format!("{}: {}", file.display(), texts().of_english(&why.to_string())),
+                2,
+            ),
         };
     }
     let Err((why, code)) = start(&args);
@@ -55,9 +60,11 @@ pub fn main(args: &[OsString]) -> ExitCode {
 
 fn start(args: &Args) -> Result<Infallible, (String, u8)> {
     let course = Course::of_environment().map_err(|bad| (bad.to_string(), 4))?;
-    let home = state_folder::folder().ok_or_else(|| ("set HOME or XDG_STATE_HOME to a full path".to_owned(), 3))?;
+    let home = state_folder::folder()
+        .ok_or_else(|| ("set HOME or XDG_STATE_HOME to a full path".to_owned(), 3))?;
     let demo = home.join("demo");
-    let lectures = || world_folder::of_lectures().unwrap_or_default().into_iter().filter(Place::is_running);
+    let lectures =
+        || world_folder::of_lectures().unwrap_or_default().into_iter().filter(Place::is_running);
     if args.notes {
         // Of a lecture that went on to another lab the world of the first one still runs.
         let runs = || {
@@ -70,7 +77,10 @@ fn start(args: &Args) -> Result<Infallible, (String, u8)> {
     let step = args.step.as_ref().map(|said| find_step(lab, said)).transpose();
     let step = step.map_err(|why| (why, 2))?;
     if let Some(file) = args.record.as_ref().filter(|file| file.exists()) {
-        return Err((texts().with("moment-exists", &[("file", file.display().to_string().into())]), 2));
+        return Err((
+            texts().with("moment-exists", &[("file", file.display().to_string().into())]),
+            2,
+        ));
     }
     if lectures().next().is_some() {
         return Err((texts().get("demo-runs"), 3));

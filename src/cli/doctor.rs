@@ -46,7 +46,8 @@ fn plain(findings: &[Finding]) -> String {
     let name = |finding: &Finding| texts().get(&format!("doctor-{}", finding.name));
     let widest = findings.iter().map(|finding| columns(&name(finding))).max().unwrap_or(0);
     for finding in findings {
-        text += format!("{} {}  {}", finding.mark, left(&name(finding), widest), finding.detail).trim_end();
+        text += format!("{} {}  {}", finding.mark, left(&name(finding), widest), finding.detail)
+            .trim_end();
         text += "\n";
         finding.remarks.iter().for_each(|line| text += &format!("    {line}\n"));
     }
@@ -59,7 +60,8 @@ fn plain(findings: &[Finding]) -> String {
         "doctor-all-well"
     };
     text += &format!("\n{}\n", texts().get(verdict));
-    if has(NONE) && findings.iter().any(|finding| finding.name == "folder" && finding.mark == WELL) {
+    if has(NONE) && findings.iter().any(|finding| finding.name == "folder" && finding.mark == WELL)
+    {
         text += &format!("{}\n", texts().get("doctor-loopback"));
     }
     text
@@ -107,10 +109,17 @@ fn ill(name: &'static str, mark: char, detail: String, why: &str, reason: &str) 
 }
 
 fn kernel() -> Finding {
-    let release = nix::sys::utsname::uname().map(|u| u.release().to_string_lossy().into_owned()).unwrap_or_default();
-    let mut numbers = release.split(|c: char| !c.is_ascii_digit()).filter_map(|n| n.parse::<u32>().ok());
+    let release = nix::sys::utsname::uname()
+        .map(|u| u.release().to_string_lossy().into_owned())
+        .unwrap_or_default();
+    let mut numbers =
+        release.split(|c: char| !c.is_ascii_digit()).filter_map(|n| n.parse::<u32>().ok());
     let version = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
-    if version >= (5, 12) { well("kernel", release) } else { ill("kernel", NONE, release, "kernel", "") }
+    if version >= (5, 12) {
+        well("kernel", release)
+    } else {
+        ill("kernel", NONE, release, "kernel", "")
+    }
 }
 
 fn probed(name: &&'static str) -> Finding {
@@ -127,9 +136,13 @@ fn probed(name: &&'static str) -> Finding {
 }
 
 fn ids() -> Finding {
-    let count = probe::in_child("userns").ok().and_then(|count| count.parse::<u64>().ok()).unwrap_or(0);
+    let count =
+        probe::in_child("userns").ok().and_then(|count| count.parse::<u64>().ok()).unwrap_or(0);
     if count > 1 {
-        return well("ids", texts().with("doctor-detail-ids", &[("count", FluentValue::from(count.to_string()))]));
+        return well(
+            "ids",
+            texts().with("doctor-detail-ids", &[("count", FluentValue::from(count.to_string()))]),
+        );
     }
     let free = [("first", FluentValue::from(first_free().to_string()))];
     let remarks = vec![texts().get("doctor-cause-ids"), texts().with("doctor-mend-ids", &free)];
@@ -140,29 +153,47 @@ fn ids() -> Finding {
 fn world() -> Finding {
     let begun = Instant::now();
     let tried = own_exe().map_err(|e| e.to_string()).and_then(|exe| {
-        let output = Command::new(exe).args(["run", "--apart", "--", "true"]).output().map_err(|e| e.to_string())?;
-        if output.status.success() { Ok(()) } else { Err(String::from_utf8_lossy(&output.stderr).trim().to_string()) }
+        let output = Command::new(exe)
+            .args(["run", "--apart", "--", "true"])
+            .output()
+            .map_err(|e| e.to_string())?;
+        if output.status.success() {
+            Ok(())
+        } else {
+            Err(String::from_utf8_lossy(&output.stderr).trim().to_string())
+        }
     });
     let took = [("ms", FluentValue::from(begun.elapsed().as_millis().to_string()))];
     match tried {
         Ok(()) => well("world", texts().with("doctor-detail-took", &took)),
         Err(reason) => {
-            let full = ["No space left", "quota exceeded"].iter().any(|words| reason.contains(words));
+            let full =
+                ["No space left", "quota exceeded"].iter().any(|words| reason.contains(words));
             ill("world", NONE, String::new(), if full { "full" } else { "refused" }, &reason)
         }
     }
 }
 
 fn terminal() -> Finding {
-    let Ok((columns, rows)) = crossterm::terminal::size() else { return well("terminal", "-".into()) };
-    let size = [("columns", FluentValue::from(columns.to_string())), ("rows", FluentValue::from(rows.to_string()))];
+    let Ok((columns, rows)) = crossterm::terminal::size() else {
+        return well("terminal", "-".into());
+    };
+    let size = [
+        ("columns", FluentValue::from(columns.to_string())),
+        ("rows", FluentValue::from(rows.to_string())),
+    ];
     let detail = texts().with("doctor-detail-size", &size);
-    if columns >= 80 && rows >= 24 { well("terminal", detail) } else { ill("terminal", LESS, detail, "terminal", "") }
+    if columns >= 80 && rows >= 24 {
+        well("terminal", detail)
+    } else {
+        ill("terminal", LESS, detail, "terminal", "")
+    }
 }
 
 fn utf8() -> Finding {
     let set = |name| std::env::var(name).ok().filter(|value: &String| !value.is_empty());
-    let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(set).unwrap_or_else(|| "C".into());
+    let locale =
+        ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(set).unwrap_or_else(|| "C".into());
     let is_utf8 = locale.to_lowercase().replace('-', "").contains("utf8");
     if is_utf8 { well("utf8", locale) } else { ill("utf8", LESS, locale, "utf8", "") }
 }
@@ -176,5 +207,6 @@ fn colours() -> Finding {
 /// `probe NAME`: does one thing for real.
 pub fn probe(args: &[OsString]) -> ExitCode {
     let [name] = args else { return ExitCode::from(2) };
-    probe::run(&name.to_string_lossy()).map_or_else(|error| fail("probe", &error, 3), ExitCode::from)
+    probe::run(&name.to_string_lossy())
+        .map_or_else(|error| fail("probe", &error, 3), ExitCode::from)
 }

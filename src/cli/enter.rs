@@ -50,13 +50,15 @@ fn join(args: &Args) -> Result<u8> {
     // A lab's world has no folder of the machine: there one is at its root.
     let is_inside = |here: &PathBuf| work.as_ref().is_some_and(|work| here.starts_with(work));
     let here = std::env::current_dir().ok().filter(is_inside);
-    let (hello, work) = work.map_or(("enter-hello-apart", "/".into()), |work| ("enter-hello", work));
+    let (hello, work) =
+        work.map_or(("enter-hello-apart", "/".into()), |work| ("enter-hello", work));
     let dir = args.dir.as_ref().or(here.as_ref()).unwrap_or(&work);
     let keeper = Pid::from_raw(enter::keeper(&place)?);
     enter::join(&place)?;
     let texts = texts();
     let folder = work.display().to_string();
-    let name = [("name", FluentValue::from(place.name.clone())), ("folder", FluentValue::from(folder))];
+    let name =
+        [("name", FluentValue::from(place.name.clone())), ("folder", FluentValue::from(folder))];
     if args.command.is_empty() && std::io::stdin().is_terminal() {
         eprintln!("{}", texts.with(hello, &name));
     }
@@ -76,10 +78,16 @@ pub fn place(name: Option<&str>) -> Result<Place> {
     let mut running: Vec<Place> = worlds.filter(Place::is_running).collect();
     match (running.pop(), running.is_empty()) {
         (Some(only), true) => Ok(only),
-        (None, _) => Err(Error::new("no world runs", "open one with `terrarium run` or `terrarium`")),
+        (None, _) => {
+            Err(Error::new("no world runs", "open one with `terrarium run` or `terrarium`"))
+        }
         (Some(last), false) => {
-            let names: Vec<_> = running.iter().chain([&last]).map(|place| place.name.clone()).collect();
-            Err(Error::new("several worlds run", format!("choose one with --world: {}", names.join(", "))))
+            let names: Vec<_> =
+                running.iter().chain([&last]).map(|place| place.name.clone()).collect();
+            Err(Error::new(
+                "several worlds run",
+                format!("choose one with --world: {}", names.join(", ")),
+            ))
         }
     }
 }

@@ -41,7 +41,8 @@ fn find<'a, T>(
     }
     let lang = texts.lang();
     let title = |(i, one)| format!("{} {}", i + 1, named(one).1.get(lang));
-    let names = all.iter().enumerate().filter(|(_, one)| found.is_empty() || Some(fits(one)) == most);
+    let names =
+        all.iter().enumerate().filter(|(_, one)| found.is_empty() || Some(fits(one)) == most);
     let names: Vec<String> = names.map(title).collect();
     let what = if said.is_empty() { "demo-none".to_owned() } else { format!("demo-which-{what}") };
     Err(texts.with(&what, &[("said", said.into()), ("names", names.join(", ").into())]))
@@ -61,7 +62,13 @@ mod tests {
             (name.to_string(), title)
         };
         let found = |said| find("step", said, &all, &Texts::new("en"), named).copied();
-        assert_eq!([found("3"), found("pool"), found("lesson 4")], [Ok("kill-mount"), Ok("pool"), Ok("pool")]);
-        assert_eq!(found("kill"), Err("which step is ‘kill’? There are 2 The 10 Lesson, 3 The 10 Lesson".into()));
+        assert_eq!(
+            [found("3"), found("pool"), found("lesson 4")],
+            [Ok("kill-mount"), Ok("pool"), Ok("pool")]
+        );
+        assert_eq!(
+            found("kill"),
+            Err("which step is ‘kill’? There are 2 The 10 Lesson, 3 The 10 Lesson".into())
+        );
     }
 }

@@ -77,7 +77,8 @@ fn marks(args: &Args, texts: &Texts) -> Result<String, (String, u8)> {
     if !course.broken.is_empty() {
         return Err((course.broken.join("\n"), 4));
     }
-    let set = args.lab.iter().map(|said| find_lab(&course, said).cloned()).collect::<Result<Vec<_>, _>>();
+    let set =
+        args.lab.iter().map(|said| find_lab(&course, said).cloned()).collect::<Result<Vec<_>, _>>();
     let set = set.map_err(|why| (why, 2))?;
     course.labs.retain(|lab| set.is_empty() || set.contains(lab));
     let mut grades = grade_all(&files, &course, &args.course, texts);
@@ -96,7 +97,8 @@ fn marks(args: &Args, texts: &Texts) -> Result<String, (String, u8)> {
         [grade, ..] if args.gradescope => grade_formats::gradescope(grade, texts),
         _ if args.junit => grade_formats::junit(&grades, texts),
         _ if std::io::stdout().is_terminal() => {
-            let columns = crossterm::terminal::size().map_or(80, |(columns, _)| columns.max(40).into());
+            let columns =
+                crossterm::terminal::size().map_or(80, |(columns, _)| columns.max(40).into());
             grade_formats::table(&grades, &course, texts, columns)
         }
         _ => grade_formats::json_lines(&grades),

@@ -16,8 +16,12 @@ pub fn server(args: &[OsString]) -> ExitCode {
     if let Err(error) = server::become_server(&name) {
         return fail("server", &error, 3);
     }
-    let introduction =
-        Introduction { name: name.clone(), role: "server".into(), machine: name, ..Introduction::default() };
+    let introduction = Introduction {
+        name: name.clone(),
+        role: "server".into(),
+        machine: name,
+        ..Introduction::default()
+    };
     let answer = |question: Question| question.answer(Ok(serde_json::Value::Null));
     match Reporter::connect(&socket_path(), introduction, answer) {
         Ok(_line) => loop {
@@ -30,5 +34,6 @@ pub fn server(args: &[OsString]) -> ExitCode {
 /// `remove-world DIR`: removes a world's folder as the owner of its files.
 pub fn remove_world(args: &[OsString]) -> ExitCode {
     let [dir] = args else { return ExitCode::from(2) };
-    id_map::remove_world(Path::new(dir)).map_or_else(|error| fail("remove-world", &error, 5), ExitCode::from)
+    id_map::remove_world(Path::new(dir))
+        .map_or_else(|error| fail("remove-world", &error, 5), ExitCode::from)
 }

@@ -101,7 +101,9 @@ struct Test {
 }
 
 fn size(text: &str) -> Result<(u16, u16), String> {
-    let size = text.split_once('x').and_then(|(columns, rows)| Some((columns.parse().ok()?, rows.parse().ok()?)));
+    let size = text
+        .split_once('x')
+        .and_then(|(columns, rows)| Some((columns.parse().ok()?, rows.parse().ok()?)));
     size.ok_or_else(|| "expected a size like 80x24".into())
 }
 
@@ -110,15 +112,17 @@ pub fn main(args: &[OsString]) -> ExitCode {
     match &args.what {
         What::Schema => print(lab::SCHEMA),
         What::New { folder } => new(folder),
-        What::Record { folder, nodes } if is_inside() => {
-            record::record(folder, *nodes).map_or_else(|why| fail("lab record", &why, CANNOT), |()| ExitCode::SUCCESS)
-        }
+        What::Record { folder, nodes } if is_inside() => record::record(folder, *nodes)
+            .map_or_else(|why| fail("lab record", &why, CANNOT), |()| ExitCode::SUCCESS),
         What::Record { folder, nodes } => record_outside(folder, *nodes),
         What::List => list(&args),
-        What::Lint { lab } => labs(lab.as_deref(), &args).map_or_else(|code| code, |labs| lint(&labs)),
+        What::Lint { lab } => {
+            labs(lab.as_deref(), &args).map_or_else(|code| code, |labs| lint(&labs))
+        }
         What::Test(how) => {
             let test = || {
-                labs(how.lab.as_deref(), &args).map_or_else(|code| code, |labs| test(&labs, how, args.labs.as_deref()))
+                labs(how.lab.as_deref(), &args)
+                    .map_or_else(|code| code, |labs| test(&labs, how, args.labs.as_deref()))
             };
             let own = how.lab.as_deref().and_then(own_folder).filter(|_| how.watch);
             own.map_or_else(test, |folder| again_when_saved(&folder, test))
@@ -129,12 +133,16 @@ pub fn main(args: &[OsString]) -> ExitCode {
 /// The labs that are meant, as their author wants them read: the one in this folder, or with these words in its name or title, or all.
 fn labs(said: Option<&str>, args: &Args) -> Result<Vec<Arc<Lab>>, ExitCode> {
     if let Some(folder) = said.and_then(own_folder) {
-        return Lab::from_folder(&folder).map(|lab| vec![Arc::new(lab)]).map_err(|bad| invalid(&bad));
+        return Lab::from_folder(&folder)
+            .map(|lab| vec![Arc::new(lab)])
+            .map_err(|bad| invalid(&bad));
     }
     let course = Course::lint(args.labs.as_deref()).map_err(|bad| invalid(&bad))?;
     course.broken.iter().for_each(|bad| eprintln!("{bad}"));
     match said {
-        Some(said) => find_lab(&course, said).map(|lab| vec![lab.clone()]).map_err(|why| fail("lab", &why, 2)),
+        Some(said) => {
+            find_lab(&course, said).map(|lab| vec![lab.clone()]).map_err(|why| fail("lab", &why, 2))
+        }
         None if course.broken.is_empty() => Ok(course.labs),
         None => Err(ExitCode::from(INVALID)),
     }
@@ -151,7 +159,8 @@ fn invalid(bad: &Bad) -> ExitCode {
 }
 
 fn list(args: &Args) -> ExitCode {
-    let course = match args.labs.as_deref().map_or_else(Course::of_environment, Course::from_folder) {
+    let course = match args.labs.as_deref().map_or_else(Course::of_environment, Course::from_folder)
+    {
         Ok(course) => course,
         Err(bad) => return invalid(&bad),
     };
@@ -172,8 +181,9 @@ fn again_when_saved(folder: &Path, test: impl Fn() -> ExitCode) -> ExitCode {
         loop {
             test();
             println!();
-            let is_ours =
-                |event: &InotifyEvent| event.name.as_ref().is_some_and(|name| name.as_bytes().ends_with(b".yaml"));
+            let is_ours = |event: &InotifyEvent| {
+                event.name.as_ref().is_some_and(|name| name.as_bytes().ends_with(b".yaml"))
+            };
             while !saved.read_events()?.iter().any(is_ours) {}
         }
     };
@@ -205,8 +215,10 @@ fn new(folder: &Path) -> ExitCode {
         Lang::En => include_str!("../../assets/lab/en.yaml"),
         Lang::ZhCn => include_str!("../../assets/lab/zh-CN.yaml"),
     };
-    let files =
-        [("lab.yaml".into(), include_str!("../../assets/lab/lab.yaml")), (format!("{}.yaml", lang.tag()), texts)];
+    let files = [
+        ("lab.yaml".into(), include_str!("../../assets/lab/lab.yaml")),
+        (format!("{}.yaml", lang.tag()), texts),
+    ];
     let made = std::fs::create_dir_all(folder.parent().unwrap_or(Path::new("."))).and_then(|()| {
         std::fs::create_dir(folder)?;
         files.iter().try_for_each(|(name, text)| std::fs::write(folder.join(name), text))
@@ -231,8 +243,12 @@ fn lint(labs: &[Arc<Lab>]) -> ExitCode {
         }
         for (tag, paths) in Lang::ALL.map(|lang| (lang.tag(), missing_texts(lab, lang))) {
             match paths.first().map(String::as_str) {
-                Some("title") => text += &format!("{}: no texts in {tag}; the other language is shown\n", lab.id),
-                _ => paths.iter().for_each(|path| text += &format!("{}: {tag} lacks {path}\n", lab.id)),
+                Some("title") => {
+                    text += &format!("{}: no texts in {tag}; the other language is shown\n", lab.id)
+                }
+                _ => paths
+                    .iter()
+                    .for_each(|path| text += &format!("{}: {tag} lacks {path}\n", lab.id)),
             }
         }
     }
@@ -256,14 +272,20 @@ fn test(labs: &[Arc<Lab>], how: &Test, folder: Option<&Path>) -> ExitCode {
 }
 
 fn inside(lab: &Arc<Lab>, how: &Test, step: Option<&str>) -> Result<u8, String> {
-    let stage = Live::connect(&wire::socket_path(), "check").map_err(|e| format!("reaching the keeper: {e}"))?;
+    let stage = Live::connect(&wire::socket_path(), "check")
+        .map_err(|e| format!("reaching the keeper: {e}"))?;
     let stage: Arc<dyn Stage> = Arc::new(stage);
     let mut said = |proof| super::say(&told(lab, &proof, how.json));
     Ok(u8::from(!prove(lab, &stage, how.seed, step, &mut said)))
 }
 
 /// Does the lab on a terminal of its own.
-fn by_person(lab: &Arc<Lab>, how: &Test, step: Option<&str>, labs: Option<&Path>) -> Result<u8, String> {
+fn by_person(
+    lab: &Arc<Lab>,
+    how: &Test,
+    step: Option<&str>,
+    labs: Option<&Path>,
+) -> Result<u8, String> {
     let own = how.lab.as_deref().and_then(own_folder);
     let labs = own.as_deref().map_or(labs, Path::parent).map(Path::to_path_buf);
     let mut said = |proof| super::say(&told(lab, &proof, how.json));
@@ -284,9 +306,12 @@ fn told(lab: &Lab, proof: &Proof, as_json: bool) -> String {
 /// Opens a world and runs this program in it. Gives its exit code.
 fn outside(lab: &Lab, how: &Test, step: Option<&str>, labs: Option<&Path>) -> Result<u8, String> {
     let exe = std::env::current_exe().map_err(|e| e.to_string())?;
-    let labs = labs.map(Path::to_path_buf).or_else(|| std::env::var_os("TERRARIUM_LABS").map(PathBuf::from));
-    let labs =
-        labs.map(|folder| folder.canonicalize().map_err(|e| format!("{}: {e}", folder.display()))).transpose()?;
+    let labs = labs
+        .map(Path::to_path_buf)
+        .or_else(|| std::env::var_os("TERRARIUM_LABS").map(PathBuf::from));
+    let labs = labs
+        .map(|folder| folder.canonicalize().map_err(|e| format!("{}: {e}", folder.display())))
+        .transpose()?;
     let own = how.lab.as_deref().and_then(own_folder);
     let (word, see) = match &own {
         Some(folder) => (folder.as_os_str(), own.as_ref()),

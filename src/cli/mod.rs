@@ -124,7 +124,8 @@ fn other(word: &OsStr) -> ExitCode {
 
 fn help() -> String {
     let texts = texts();
-    let mut text = texts.get("cli-about") + "\n\n" + EXAMPLES + "\n" + &texts.get("cli-commands") + "\n";
+    let mut text =
+        texts.get("cli-about") + "\n\n" + EXAMPLES + "\n" + &texts.get("cli-commands") + "\n";
     for (verb, _, says) in VERBS.iter().filter(|(.., says)| !says.is_empty()) {
         let says = texts.find(&format!("help-{verb}")).unwrap_or_else(|| (*says).into());
         text += &format!("  {verb:<10} {says}\n");

@@ -32,7 +32,8 @@ struct Args {
 }
 
 pub fn main(args: &[OsString]) -> ExitCode {
-    write(&super::parse("terrarium moment", args)).map_or_else(|why| fail("moment", &why, 1), |()| ExitCode::SUCCESS)
+    write(&super::parse("terrarium moment", args))
+        .map_or_else(|why| fail("moment", &why, 1), |()| ExitCode::SUCCESS)
 }
 
 fn write(args: &Args) -> Result<(), String> {
@@ -46,7 +47,9 @@ fn write(args: &Args) -> Result<(), String> {
         }
     };
     let client = Client::connect(&socket).map_err(|why| why.to_string())?;
-    let free = || (1..).map(|n| PathBuf::from(format!("terrarium-{n}.moment"))).find(|file| !file.exists());
+    let free = || {
+        (1..).map(|n| PathBuf::from(format!("terrarium-{n}.moment"))).find(|file| !file.exists())
+    };
     let file = args.file.clone().or_else(free).unwrap_or_default();
     let name = file.display().to_string();
     if file.exists() {

@@ -47,7 +47,8 @@ struct Arguments {
 }
 
 fn peer(text: &str) -> Result<(String, SocketAddr), &'static str> {
-    let peer = text.split_once('=').and_then(|(name, address)| Some((name.into(), address.parse().ok()?)));
+    let peer =
+        text.split_once('=').and_then(|(name, address)| Some((name.into(), address.parse().ok()?)));
     peer.ok_or("no peer")
 }
 
@@ -77,9 +78,11 @@ fn show_log(arguments: &Arguments) -> Result<(), server::Error> {
 }
 
 fn run(arguments: Arguments) -> Result<(), server::Error> {
-    let Arguments { name, bind, peers, data, client_port, peer_port, seed, speed, frozen, .. } = arguments;
+    let Arguments { name, bind, peers, data, client_port, peer_port, seed, speed, frozen, .. } =
+        arguments;
     let (Some(name), Some(bind)) = (name, bind) else { unreachable!("clap asks for both") };
-    let peers: BTreeMap<String, SocketAddr> = peers.into_iter().filter(|(peer, _)| *peer != name).collect();
+    let peers: BTreeMap<String, SocketAddr> =
+        peers.into_iter().filter(|(peer, _)| *peer != name).collect();
     let seed = seed.unwrap_or_else(rand::random);
     server::run(Options { name, bind, client_port, peer_port, peers, data, seed, speed, frozen })
 }

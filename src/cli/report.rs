@@ -25,7 +25,8 @@ use crate::tui::text::Texts;
 use crate::tui::wrap::wrap;
 
 /// Programs that print a page to a PDF file, all with Chromium's arguments.
-const PRINTERS: &[&str] = &["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "microsoft-edge"];
+const PRINTERS: &[&str] =
+    &["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "microsoft-edge"];
 
 /// Write the report of your homework: one page, and Markdown beside it.
 #[derive(Parser)]
@@ -51,13 +52,16 @@ pub fn main(args: &[OsString]) -> ExitCode {
         if let Some(name) = &args.name {
             let folder = progress::folder();
             let student = Student { name: name.trim().into(), ..progress::student(&folder) };
-            progress::introduce(&folder, &student).map_err(|why| format!("{}: {why}", folder.display()))?;
+            progress::introduce(&folder, &student)
+                .map_err(|why| format!("{}: {why}", folder.display()))?;
         }
         let (hand_in, name) = match &args.file {
             Some(file) => {
                 let whole = texts.get("report-whole");
-                let bytes = std::fs::read(file).map_err(|e| format!("{}: {e}. {whole}", file.display()))?;
-                let hand_in = HandIn::open(&bytes).map_err(|why| format!("{}: {}", file.display(), texts.get(why)))?;
+                let bytes =
+                    std::fs::read(file).map_err(|e| format!("{}: {e}. {whole}", file.display()))?;
+                let hand_in = HandIn::open(&bytes)
+                    .map_err(|why| format!("{}: {}", file.display(), texts.get(why)))?;
                 let name = format!("{}-report.html", hand_in.cover.student.number);
                 (hand_in, name)
             }
@@ -76,7 +80,10 @@ pub fn main(args: &[OsString]) -> ExitCode {
         }
         let (written, asked) = hand_in.explained(&course);
         if written < asked {
-            eprintln!("{}", texts.with("report-to-write", &[("n", written.into()), ("of", asked.into())]));
+            eprintln!(
+                "{}",
+                texts.with("report-to-write", &[("n", written.into()), ("of", asked.into())])
+            );
         }
         if io::stderr().is_terminal() {
             eprintln!("{}", texts.get("report-hand-in"));
@@ -101,7 +108,9 @@ struct SubmitArgs {
 pub fn submit(args: &[OsString]) -> ExitCode {
     let args = super::parse::<SubmitArgs>("terrarium submit", args);
     let texts = texts();
-    course().and_then(|course| hand_in(&args, &course, texts)).unwrap_or_else(|why| fail("submit", &why, 1))
+    course()
+        .and_then(|course| hand_in(&args, &course, texts))
+        .unwrap_or_else(|why| fail("submit", &why, 1))
 }
 
 fn hand_in(args: &SubmitArgs, course: &Course, texts: &Texts) -> Result<ExitCode, String> {
@@ -110,10 +119,16 @@ fn hand_in(args: &SubmitArgs, course: &Course, texts: &Texts) -> Result<ExitCode
     if student.number.is_empty() {
         return Err(texts.get("submit-nobody"));
     }
-    let out = args.out.clone().unwrap_or_else(|| format!("{}.html", student.number.replace('/', "-")).into());
+    let out = args
+        .out
+        .clone()
+        .unwrap_or_else(|| format!("{}.html", student.number.replace('/', "-")).into());
     let passed = hand_in.pages.iter().filter(|page| page.record.state == State::Passed).count();
-    let typed: usize =
-        hand_in.pages.iter().map(|page| crate::report::story::typed(&page.evidence.events, texts).len()).sum();
+    let typed: usize = hand_in
+        .pages
+        .iter()
+        .map(|page| crate::report::story::typed(&page.evidence.events, texts).len())
+        .sum();
     let (words, asked) = hand_in.explained(course);
     let blanks = [
         ("who", FluentValue::from(student.who())),
@@ -140,7 +155,8 @@ fn hand_in(args: &SubmitArgs, course: &Course, texts: &Texts) -> Result<ExitCode
 fn agreed(question: &str) -> bool {
     eprint!("{question} ");
     let mut answer = String::new();
-    io::stdin().read_line(&mut answer).is_ok() && answer.trim_start().to_lowercase().starts_with(['y', '是'])
+    io::stdin().read_line(&mut answer).is_ok()
+        && answer.trim_start().to_lowercase().starts_with(['y', '是'])
 }
 
 /// The labs; what cannot be read of them is told.
@@ -168,8 +184,16 @@ fn own(course: &Course, texts: &Texts) -> Result<(String, HandIn), String> {
         made,
         offset,
         version: env!("CARGO_PKG_VERSION").into(),
-        labs: course.labs.iter().map(|lab| (lab.id.clone(), Progress::open(&folder, &lab.id).record)).collect(),
-        words: course.labs.iter().filter_map(|lab| Some((lab.id.clone(), words(&lab.id)?))).collect::<BTreeMap<_, _>>(),
+        labs: course
+            .labs
+            .iter()
+            .map(|lab| (lab.id.clone(), Progress::open(&folder, &lab.id).record))
+            .collect(),
+        words: course
+            .labs
+            .iter()
+            .filter_map(|lab| Some((lab.id.clone(), words(&lab.id)?)))
+            .collect::<BTreeMap<_, _>>(),
     };
     let text = hand_in::text(&sealed_log::text(&folder).map_err(said)?, &cover).map_err(said)?;
     let hand_in = HandIn::read(&text).map_err(|why| texts.get(why))?;
@@ -178,7 +202,8 @@ fn own(course: &Course, texts: &Texts) -> Result<(String, HandIn), String> {
 
 /// Seconds since the epoch, and by how many the clock on the wall is ahead of Greenwich.
 fn now() -> (u64, i64) {
-    let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
+    let since =
+        std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     let seconds = since.as_secs().try_into().unwrap_or(0);
     // SAFETY: `tm` is plain numbers and a pointer that may be null; localtime_r writes it whole.
     let local = unsafe {
@@ -202,8 +227,12 @@ fn write_report(
     let write = |path: &Path, text: String| {
         let is_ours = |old: Vec<u8>| String::from_utf8_lossy(&old).contains(GENERATOR);
         // A link may lead out of the folder that a world could write to.
-        if path.is_symlink() || std::fs::read(path).is_ok_and(|old| !old.is_empty() && !is_ours(old)) {
-            return Err(texts.with("report-not-ours", &[("file", path.display().to_string().into())]));
+        if path.is_symlink()
+            || std::fs::read(path).is_ok_and(|old| !old.is_empty() && !is_ours(old))
+        {
+            return Err(
+                texts.with("report-not-ours", &[("file", path.display().to_string().into())])
+            );
         }
         let _ = std::fs::remove_file(path); // an older one may be open to others
         std::fs::write(path, text).map_err(|e| format!("{}: {e}", path.display()))?;
@@ -223,7 +252,10 @@ fn write_report(
 /// The first of these programs that is on PATH.
 fn installed(names: &[&'static str]) -> Option<&'static str> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    names.iter().copied().find(|name| std::env::split_paths(&path).any(|folder| folder.join(name).is_file()))
+    names
+        .iter()
+        .copied()
+        .find(|name| std::env::split_paths(&path).any(|folder| folder.join(name).is_file()))
 }
 
 /// Prints the page to a PDF file beside it.
@@ -238,10 +270,18 @@ fn print(page: &Path, texts: &Texts) -> Result<(), String> {
         // As root it refuses to start with its own sandbox.
         command.arg("--no-sandbox");
     }
-    command.arg(format!("--print-to-pdf={}", pdf.display())).arg(format!("file://{}", page.display()));
-    let ran = command.stdout(Stdio::null()).stderr(Stdio::null()).status().map_err(|e| format!("{printer}: {e}"))?;
+    command
+        .arg(format!("--print-to-pdf={}", pdf.display()))
+        .arg(format!("file://{}", page.display()));
+    let ran = command
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .status()
+        .map_err(|e| format!("{printer}: {e}"))?;
     if !ran.success() || !pdf.is_file() {
-        return Err(format!("{printer} ended with {ran} and wrote no PDF; open the page in a browser and print it"));
+        return Err(format!(
+            "{printer} ended with {ran} and wrote no PDF; open the page in a browser and print it"
+        ));
     }
     println!("{}", pdf.display());
     Ok(())
@@ -275,7 +315,13 @@ pub fn explain(args: &[OsString]) -> ExitCode {
     let told = lab.and_then(|lab| {
         edit(&lab.id, lab.explain.get(lang), texts).map_err(|why| (why, 3))?;
         let length = texts.length(&progress::words(&lab.id));
-        println!("{}", texts.with("explain-saved", &[("lab", lab.title.get(lang).into()), ("length", length.into())]));
+        println!(
+            "{}",
+            texts.with(
+                "explain-saved",
+                &[("lab", lab.title.get(lang).into()), ("length", length.into())]
+            )
+        );
         Ok(())
     });
     told.map_or_else(|(why, code)| fail("explain", &why, code), |()| ExitCode::SUCCESS)
@@ -295,7 +341,8 @@ fn edit(lab: &str, asked: &str, texts: &Texts) -> Result<(), String> {
     }
     let set = |name| std::env::var(name).ok().filter(|value: &String| !value.trim().is_empty());
     let editor = set("VISUAL").or_else(|| set("EDITOR"));
-    let editor = editor.unwrap_or_else(|| if installed(&["nano"]).is_some() { "nano -$" } else { "vi" }.into());
+    let editor = editor
+        .unwrap_or_else(|| if installed(&["nano"]).is_some() { "nano -$" } else { "vi" }.into());
     let about = format!("{}\n\n{}", texts.get("explain-how"), asked.trim());
     // Each line is a comment of its own, so that nobody writes inside of one.
     let about = about
@@ -349,7 +396,11 @@ pub fn course_verb(args: &[OsString]) -> ExitCode {
     if let Some(What::Join { key, number, name }) = args.what {
         let (key, number) = (key.trim(), number.trim().to_owned());
         if !number.contains(|c: char| c.is_ascii_digit()) {
-            return fail("course", &texts.with("course-no-number", &[("number", number.into())]), 2);
+            return fail(
+                "course",
+                &texts.with("course-no-number", &[("number", number.into())]),
+                2,
+            );
         }
         let name = if name.is_empty() { before.name } else { name };
         eprintln!("{}", texts.with("course-key", &[("key", key.into())]));

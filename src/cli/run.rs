@@ -13,7 +13,8 @@ use super::enter::refused;
 use crate::lab::Stage;
 use crate::lab::keeper_stage::Live;
 use crate::sandbox::{
-    Error, Result, While, allowed_folders, enter, id_map, is_host_root, launch, world_folder, world_folder::Place,
+    Error, Result, While, allowed_folders, enter, id_map, is_host_root, launch, world_folder,
+    world_folder::Place,
 };
 use crate::tools::output::texts;
 use crate::tui::text::Texts;
@@ -60,12 +61,19 @@ fn run(args: &Args) -> Result<u8> {
     if let Some(work) = work.as_deref().filter(|_| is_host_root()) {
         allowed_folders::is_roots_alone(work)?;
     }
-    let see = args.see.iter().map(|dir| allowed_folders::to_read(dir)).collect::<Result<Vec<_>>>()?;
+    let see =
+        args.see.iter().map(|dir| allowed_folders::to_read(dir)).collect::<Result<Vec<_>>>()?;
     for private in see.iter().filter(|dir| allowed_folders::is_private(dir)) {
-        eprintln!("{}", texts.with("run-sees", &[("folder", private.display().to_string().into())]));
+        eprintln!(
+            "{}",
+            texts.with("run-sees", &[("folder", private.display().to_string().into())])
+        );
     }
     let passing = args.world.is_none();
-    let name = args.world.clone().unwrap_or_else(|| format!("{}{}", world_folder::PASSING, std::process::id()));
+    let name = args
+        .world
+        .clone()
+        .unwrap_or_else(|| format!("{}{}", world_folder::PASSING, std::process::id()));
     let place = Place::of(&name)?;
     let lock = place.claim()?;
     let seed = args.seed.unwrap_or_else(rand::random);
@@ -74,7 +82,10 @@ fn run(args: &Args) -> Result<u8> {
     let ran = opened.and_then(|opened| {
         // The kernel makes this folder where it can keep what a world changes.
         if !passing && !place.disk().join("layers/etc/work/work").exists() {
-            eprintln!("{}", texts.with("run-forgets", &[("folder", place.dir.display().to_string().into())]));
+            eprintln!(
+                "{}",
+                texts.with("run-forgets", &[("folder", place.dir.display().to_string().into())])
+            );
         }
         let ready = args.nodes.map_or(Ok(()), |nodes| have_leader(&place, nodes));
         let code = ready.and_then(|()| {
@@ -120,7 +131,8 @@ fn have_leader(place: &Place, nodes: u8) -> Result<()> {
     let deadline = Instant::now() + Duration::from_secs(30);
     loop {
         let world = stage.world();
-        let leads = |leader: &Node| leader.last_term() == leader.term && leader.commit == leader.last();
+        let leads =
+            |leader: &Node| leader.last_term() == leader.term && leader.commit == leader.last();
         if world.raft.leader().is_some_and(|(_, leader)| leads(leader)) {
             return Ok(());
         }

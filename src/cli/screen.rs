@@ -36,7 +36,10 @@ pub fn main(words: &[OsString]) -> ExitCode {
         Some(fd) => {
             // However the supervisor ends, the terminal is given back.
             let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGHUP);
-            show(Host::inherited(fd), args.demo.map(|lab| Demo { lab, step: args.step, record: args.record }))
+            show(
+                Host::inherited(fd),
+                args.demo.map(|lab| Demo { lab, step: args.step, record: args.record }),
+            )
         }
         None => super::supervisor::main(words, args.loopback),
     }

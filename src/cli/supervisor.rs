@@ -28,7 +28,8 @@ use nix::unistd::Pid;
 use super::fail;
 use crate::lab::Course;
 use crate::sandbox::{
-    Error, Result, While, enter, inherited, launch, machines, own_exe, probe, world_folder, world_folder::Place,
+    Error, Result, While, enter, inherited, launch, machines, own_exe, probe, world_folder,
+    world_folder::Place,
 };
 use crate::tui::Settings;
 use crate::tui::host::{Entrance, Reply, Request};
@@ -47,7 +48,9 @@ pub fn world_of(lab: &str) -> String {
 /// The verb; `loopback`: the person agreed that Raft labs may run on the machine itself where it refuses namespaces.
 pub fn main(args: &[OsString], loopback: bool) -> ExitCode {
     if !std::io::stdin().is_terminal() || !std::io::stdout().is_terminal() {
-        eprintln!("terrarium: this is no terminal; try `terrarium run -- COMMAND`, or `terrarium --help`");
+        eprintln!(
+            "terrarium: this is no terminal; try `terrarium run -- COMMAND`, or `terrarium --help`"
+        );
         return ExitCode::from(2);
     }
     match (Outer { worlds: HashMap::new(), loopback }).run(args) {
@@ -71,7 +74,8 @@ struct Held {
 
 impl Outer {
     fn run(&mut self, args: &[OsString]) -> Result<u8> {
-        let signals = SigSet::from_iter([Signal::SIGCHLD, Signal::SIGTERM, Signal::SIGHUP, Signal::SIGINT]);
+        let signals =
+            SigSet::from_iter([Signal::SIGCHLD, Signal::SIGTERM, Signal::SIGHUP, Signal::SIGINT]);
         signals.thread_block().when(|| "blocking signals")?;
         let caught = SignalFd::with_flags(&signals, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)
             .when(|| "making a signalfd")?;
@@ -98,14 +102,18 @@ impl Outer {
         let mut screen = start_screen(args, &theirs)?;
         drop(theirs);
         loop {
-            let mut watched =
-                [PollFd::new(caught.as_fd(), PollFlags::POLLIN), PollFd::new(ours.as_fd(), PollFlags::POLLIN)];
+            let mut watched = [
+                PollFd::new(caught.as_fd(), PollFlags::POLLIN),
+                PollFd::new(ours.as_fd(), PollFlags::POLLIN),
+            ];
             match poll(&mut watched, PollTimeout::NONE) {
                 Err(Errno::EINTR) => continue,
                 polled => drop(polled.when(|| "waiting")?),
             }
-            let asked = watched[1].revents().is_some_and(|events| events.contains(PollFlags::POLLIN));
-            let hung_up = watched[1].revents().is_some_and(|events| events.contains(PollFlags::POLLHUP));
+            let asked =
+                watched[1].revents().is_some_and(|events| events.contains(PollFlags::POLLIN));
+            let hung_up =
+                watched[1].revents().is_some_and(|events| events.contains(PollFlags::POLLHUP));
             while let Ok(Some(signal)) = caught.read_signal() {
                 pass_on(&screen, signal.ssi_signo);
             }
@@ -144,7 +152,10 @@ impl Outer {
         }
         if place.is_running() {
             let blanks = [("world", world_of(lab).into())];
-            return Err(Error::new(world_of(lab), Settings::load().texts().with("open-elsewhere", &blanks)));
+            return Err(Error::new(
+                world_of(lab),
+                Settings::load().texts().with("open-elsewhere", &blanks),
+            ));
         }
         let lock = place.claim()?;
         let spec = launch::Spec { place, seed: rand::random(), work: None, see: Vec::new() };
@@ -161,7 +172,8 @@ impl Outer {
         let exe = own_exe()?.into_os_string();
         let refused = match opened {
             Ok(opened) => {
-                let words = ["enter", "--world", &spec.place.name, "--dir", "/root", "--"].map(OsString::from);
+                let words = ["enter", "--world", &spec.place.name, "--dir", "/root", "--"]
+                    .map(OsString::from);
                 let inside: Vec<OsString> = std::iter::once(exe).chain(words).collect();
                 return Ok((opened, Entrance { socket, lines: inside.clone(), inside }));
             }
@@ -178,7 +190,10 @@ impl Outer {
         let opened = launch::open_on_host(spec, &loopback)?;
         let inside = inside_host(exe, &socket, &loopback, &reason);
         let refusal = "echo 'this lab runs on the machine itself, where no line of a lab file is run'; exit 125";
-        Ok((opened, Entrance { socket, inside, lines: ["sh", "-c", refusal].map(OsString::from).into() }))
+        Ok((
+            opened,
+            Entrance { socket, inside, lines: ["sh", "-c", refusal].map(OsString::from).into() },
+        ))
     }
 
     fn reset(&mut self, lab: &str) -> Result<()> {
@@ -192,10 +207,14 @@ fn inside_host(exe: OsString, socket: &Path, loopback: &str, reason: &str) -> Ve
     let blanks = [("reason", reason.into()), ("address", format!("{loopback}.1").into())];
     let notice = Settings::load().texts().with("host-notice", &blanks);
     let bin = socket.with_file_name("bin");
-    let _ = std::fs::create_dir_all(&bin).and_then(|()| std::os::unix::fs::symlink(exe, bin.join("lab")));
+    let _ = std::fs::create_dir_all(&bin)
+        .and_then(|()| std::os::unix::fs::symlink(exe, bin.join("lab")));
     let script = r#"PATH="$BIN:$PATH"; unset BIN; exec "$@""#;
-    let mut words: Vec<OsString> =
-        vec!["env".into(), format!("NOTICE={notice}").into(), format!("{}={loopback}", machines::LOOPBACK).into()];
+    let mut words: Vec<OsString> = vec![
+        "env".into(),
+        format!("NOTICE={notice}").into(),
+        format!("{}={loopback}", machines::LOOPBACK).into(),
+    ];
     for (name, value) in [("TERRARIUM_KEEPER=", socket), ("BIN=", &bin)] {
         let mut word = OsString::from(name);
         word.push(value);
@@ -207,7 +226,12 @@ fn inside_host(exe: OsString, socket: &Path, loopback: &str, reason: &str) -> Ve
 
 fn start_screen(args: &[OsString], socket: &UnixStream) -> Result<Child> {
     let mut command = Command::new(own_exe()?);
-    command.arg0("terrarium").arg("screen").args(args).arg("--host").arg(socket.as_raw_fd().to_string());
+    command
+        .arg0("terrarium")
+        .arg("screen")
+        .args(args)
+        .arg("--host")
+        .arg(socket.as_raw_fd().to_string());
     let fd = socket.as_raw_fd();
     // SAFETY: only async-signal-safe calls between fork and exec.
     unsafe {

@@ -47,14 +47,17 @@ pub fn main(args: &[OsString]) -> ExitCode {
 
 /// Does it to each of these worlds, also if it fails with one.
 fn each(names: &[String], act: impl Fn(&Place) -> Result<()>) -> ExitCode {
-    let failed = |name: &String| Some(fail("worlds", &Place::of(name).and_then(|place| act(&place)).err()?, 1));
+    let failed = |name: &String| {
+        Some(fail("worlds", &Place::of(name).and_then(|place| act(&place)).err()?, 1))
+    };
     names.iter().filter_map(failed).last().unwrap_or(ExitCode::SUCCESS)
 }
 
 fn stop(place: &Place) -> Result<()> {
     let opener = opener(Pid::from_raw(enter::keeper(place)?));
     // A keeper that somebody has stopped hears the last one alone.
-    for signal in std::iter::repeat_n(Signal::SIGTERM, 50).chain(std::iter::repeat(Signal::SIGKILL)) {
+    for signal in std::iter::repeat_n(Signal::SIGTERM, 50).chain(std::iter::repeat(Signal::SIGKILL))
+    {
         if !place.is_running() {
             break;
         }
@@ -72,7 +75,13 @@ fn stop(place: &Place) -> Result<()> {
 fn opener(keeper: Pid) -> Option<Pid> {
     let parent = |pid: Pid| {
         let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-        status.lines().find_map(|line| line.strip_prefix("PPid:"))?.trim().parse().ok().map(Pid::from_raw)
+        status
+            .lines()
+            .find_map(|line| line.strip_prefix("PPid:"))?
+            .trim()
+            .parse()
+            .ok()
+            .map(Pid::from_raw)
     };
     parent(getsid(parent(keeper)).ok()?)
 }

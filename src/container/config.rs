@@ -38,7 +38,12 @@ pub fn read(file: &str, text: &str, include: Include) -> Result<Vec<Entry>, Malf
     read_at(file, text, include, 0)
 }
 
-fn read_at(file: &str, text: &str, include: Include, depth: usize) -> Result<Vec<Entry>, Malformed> {
+fn read_at(
+    file: &str,
+    text: &str,
+    include: Include,
+    depth: usize,
+) -> Result<Vec<Entry>, Malformed> {
     let mut entries = Vec::new();
     for (number, line) in text.lines().enumerate() {
         let line = line.trim();
@@ -54,7 +59,8 @@ fn read_at(file: &str, text: &str, include: Include, depth: usize) -> Result<Vec
         if depth == DEEPEST_INCLUDE {
             return Err(fail(format!("lxc.include of {} goes in circles", entry.value)));
         }
-        let files = include(&entry.value).map_err(|why| fail(format!("cannot include {}: {why}", entry.value)))?;
+        let files = include(&entry.value)
+            .map_err(|why| fail(format!("cannot include {}: {why}", entry.value)))?;
         for (file, text) in files {
             entries.extend(read_at(&file, &text, include, depth + 1)?);
         }
@@ -64,7 +70,8 @@ fn read_at(file: &str, text: &str, include: Include, depth: usize) -> Result<Vec
 
 fn entry_of(line: &str, at: String) -> Result<Entry, Malformed> {
     // Where the first `=` was left out, a later one does not end the key.
-    let Some((key, value)) = line.split_once('=').filter(|(key, _)| !key.trim().contains(' ')) else {
+    let Some((key, value)) = line.split_once('=').filter(|(key, _)| !key.trim().contains(' '))
+    else {
         return Err(Malformed { at, why: format!("`{line}` is not `key = value`") });
     };
     let written = key.trim().to_string();
@@ -100,13 +107,17 @@ mod tests {
     /// What is wrong is said with its file and line; a file that includes itself ends.
     #[test]
     fn errors_name_the_place() {
-        let said = read("config", "lxc.uts.name = a\nnonsense\n", &mut none).unwrap_err().to_string();
+        let said =
+            read("config", "lxc.uts.name = a\nnonsense\n", &mut none).unwrap_err().to_string();
         assert_eq!(said, "config:2: `nonsense` is not `key = value`");
         let line = "lxc.mount.entry /srv srv none bind,create=dir 0 0";
         assert!(read("config", line, &mut none).is_err(), "{line}");
         let said = read("config", "lxc.include = /x\n", &mut none).unwrap_err().to_string();
         assert_eq!(said, "config:1: cannot include /x: no such file");
-        let mut circle = |path: &str| Ok(vec![(path.to_string(), "lxc.include = /x\n".to_string())]);
-        assert!(read("config", "lxc.include = /x\n", &mut circle).unwrap_err().why.contains("circles"));
+        let mut circle =
+            |path: &str| Ok(vec![(path.to_string(), "lxc.include = /x\n".to_string())]);
+        assert!(
+            read("config", "lxc.include = /x\n", &mut circle).unwrap_err().why.contains("circles")
+        );
     }
 }

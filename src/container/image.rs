@@ -91,8 +91,11 @@ impl Recipe {
             "/tmp" | "/var/tmp" => 0o1777,
             _ => 0o755,
         };
-        let mut items: Vec<Item> = DIRS.split(' ').map(|path| Item::Dir(path.into(), mode(path))).collect();
-        items.extend(LINKS.iter().map(|(path, target)| Item::Link((*path).into(), (*target).into())));
+        let mut items: Vec<Item> =
+            DIRS.split(' ').map(|path| Item::Dir(path.into(), mode(path))).collect();
+        items.extend(
+            LINKS.iter().map(|(path, target)| Item::Link((*path).into(), (*target).into())),
+        );
         for folder in ["files", template] {
             items.extend(texts(folder, name));
         }
@@ -103,7 +106,8 @@ impl Recipe {
         {
             hosts.push_str(&host.machines);
         }
-        let what = if host.busybox.is_some() { "busybox" } else { "this machine's own shell and tools" };
+        let what =
+            if host.busybox.is_some() { "busybox" } else { "this machine's own shell and tools" };
         let says = format!(
             "This is a small root filesystem in the style of {template}: {what}, users, a profile and an init of its own.\n\
              It was made here, without a network; it has no package manager and is no full {template} system.\n"
@@ -117,13 +121,21 @@ fn tools(template: &str, host: &Host) -> Vec<Item> {
     match &host.busybox {
         None => host.tools.iter().cloned().map(Item::Program).collect(),
         Some((path, applets)) => {
-            let extra = host.tools.iter().filter(wanted).filter(|_| template != "busybox").cloned().map(Item::Program);
+            let extra = host
+                .tools
+                .iter()
+                .filter(wanted)
+                .filter(|_| template != "busybox")
+                .cloned()
+                .map(Item::Program);
             let own = Item::Copy(path.clone(), "/usr/bin/busybox".into());
             let names = applets
                 .iter()
                 .map(|a| format!("/usr/{}", a.trim_start_matches("usr/")))
                 .filter(|a| a != "/usr/linuxrc");
-            let kept = |applet: &String| !["/usr/sbin/init", "/usr/bin/busybox"].contains(&applet.as_str());
+            let kept = |applet: &String| {
+                !["/usr/sbin/init", "/usr/bin/busybox"].contains(&applet.as_str())
+            };
             let links = names.filter(kept).map(|applet| Item::Link(applet, "/bin/busybox".into()));
             std::iter::once(own).chain(extra).chain(links).collect()
         }
@@ -202,8 +214,9 @@ mod tests {
     }
 
     fn host() -> Host {
-        let applets =
-            ["bin/sh", "bin/ls", "usr/bin/wc", "sbin/init", "linuxrc", "bin/busybox"].map(String::from).to_vec();
+        let applets = ["bin/sh", "bin/ls", "usr/bin/wc", "sbin/init", "linuxrc", "bin/busybox"]
+            .map(String::from)
+            .to_vec();
         Host {
             busybox: Some(("/bin/busybox".into(), applets)),
             tools: vec!["/usr/bin/bash".into(), "/usr/bin/ls".into()],
@@ -217,9 +230,14 @@ mod tests {
         for template in TEMPLATES {
             let recipe = Recipe::of(template, "c1", &host()).unwrap();
             let paths: Vec<&str> = recipe.items.iter().map(path).collect();
-            for needed in
-                ["/etc/passwd", "/etc/group", "/etc/os-release", "/etc/hostname", "/etc/hosts", "/etc/profile"]
-            {
+            for needed in [
+                "/etc/passwd",
+                "/etc/group",
+                "/etc/os-release",
+                "/etc/hostname",
+                "/etc/hosts",
+                "/etc/profile",
+            ] {
                 assert!(paths.contains(&needed), "{template} lacks {needed}");
             }
             let mut made = BTreeSet::from(["".to_string()]);
@@ -228,8 +246,15 @@ mod tests {
                 assert!(made.contains(&parent), "{template}: {} before its folder", path(item));
                 made.insert(path(item).into());
             }
-            assert!(recipe.items.contains(&Item::Text("/etc/hostname".into(), 0o644, "c1\n".into())), "{template}");
-            assert_eq!(paths.iter().filter(|p| **p == "/usr/sbin/init").count(), 1, "one init: ours");
+            assert!(
+                recipe.items.contains(&Item::Text("/etc/hostname".into(), 0o644, "c1\n".into())),
+                "{template}"
+            );
+            assert_eq!(
+                paths.iter().filter(|p| **p == "/usr/sbin/init").count(),
+                1,
+                "one init: ours"
+            );
         }
         assert_eq!(Recipe::of("gentoo", "c1", &host()), None);
     }
@@ -243,7 +268,11 @@ mod tests {
             items.into_iter().filter(|i| matches!(i, Item::Program(_))).count()
         };
         assert_eq!(
-            (programs("debian", &without), programs("debian", &host()), programs("busybox", &host())),
+            (
+                programs("debian", &without),
+                programs("debian", &host()),
+                programs("busybox", &host())
+            ),
             (2, 1, 0)
         );
     }

@@ -112,7 +112,9 @@ impl Flags {
             "nodiratime" => (Self(2048), true),
             "relatime" => (Self(1 << 21), true),
             "strictatime" => (Self(1 << 24), true),
-            "defaults" | "atime" | "auto" | "noauto" | "nofail" | "user" | "nouser" | "_netdev" => (Self(0), true),
+            "defaults" | "atime" | "auto" | "noauto" | "nofail" | "user" | "nouser" | "_netdev" => {
+                (Self(0), true)
+            }
             "private" | "rprivate" | "slave" | "rslave" | "shared" | "rshared" => (Self(0), true),
             _ => return None,
         })
@@ -128,13 +130,18 @@ pub fn parse(line: &str, rootfs: &str) -> Result<Mount, String> {
     let inside = target.strip_prefix(rootfs).unwrap_or(target);
     if inside == target && target.starts_with('/') {
         let inside = target.trim_start_matches('/');
-        return Err(format!("LXC ignores the target {target}, for it begins with a slash; write `{inside}`"));
+        return Err(format!(
+            "LXC ignores the target {target}, for it begins with a slash; write `{inside}`"
+        ));
     }
     let inside = inside.trim_matches('/');
     if inside.split('/').any(|part| part == "..") {
         return Err(format!("the target {target} leaves the container"));
     }
-    let mut mount = Mount::new(Source::Fs { fstype: fstype.clone(), name: source.clone() }, &format!("/{inside}"));
+    let mut mount = Mount::new(
+        Source::Fs { fstype: fstype.clone(), name: source.clone() },
+        &format!("/{inside}"),
+    );
     let (mut bind, mut recursive, mut data) = (fstype == "bind", false, Vec::new());
     for option in rest.first().map_or("", String::as_str).split(',').filter(|o| !o.is_empty()) {
         match option {
@@ -169,7 +176,8 @@ mod tests {
     /// Flags are the kernel's, the rest is the filesystem's; a target may be spelled from outside.
     #[test]
     fn flags_and_data() {
-        let line = "tmpfs /var/lib/lxc/c/rootfs/tmp tmpfs nosuid,nodev,optional,size=1m,mode=1777 0 0";
+        let line =
+            "tmpfs /var/lib/lxc/c/rootfs/tmp tmpfs nosuid,nodev,optional,size=1m,mode=1777 0 0";
         let mount = parse(line, "/var/lib/lxc/c/rootfs").unwrap();
         assert_eq!((&*mount.target, &*mount.data), ("/tmp", "size=1m,mode=1777"));
         assert_eq!((mount.flags, mount.optional), (Flags::NOSUID.with(Flags::NODEV), true));
@@ -179,7 +187,11 @@ mod tests {
     #[test]
     fn bad_lines_say_why() {
         assert!(parse("/mnt", "/r").unwrap_err().contains("SOURCE TARGET TYPE"));
-        assert!(parse("/etc ../../etc none bind 0 0", "/r").unwrap_err().contains("leaves the container"));
+        assert!(
+            parse("/etc ../../etc none bind 0 0", "/r")
+                .unwrap_err()
+                .contains("leaves the container")
+        );
         assert!(parse("/mnt /mnt none bind 0 0", "/r").unwrap_err().contains("write `mnt`"));
     }
 }

@@ -49,15 +49,19 @@ pub const DEVICES: &[&str] = &["null", "zero", "full", "random", "urandom", "tty
 const MASKED_FILES: &[&str] =
     &["/proc/kcore", "/proc/keys", "/proc/timer_list", "/proc/latency_stats", "/proc/sched_debug"];
 const MASKED_DIRS: &[&str] = &["/proc/acpi", "/proc/scsi", "/sys/firmware"];
-const READ_ONLY: &[&str] = &["/proc/sysrq-trigger", "/proc/irq", "/proc/bus", "/proc/fs", "/proc/mtrr"];
+const READ_ONLY: &[&str] =
+    &["/proc/sysrq-trigger", "/proc/irq", "/proc/bus", "/proc/fs", "/proc/mtrr"];
 
 impl Plan {
     pub fn make(spec: &Spec, facts: &Facts) -> Result<Self, String> {
         if spec.rootfs.is_empty() {
             return Err("the configuration has no lxc.rootfs.path".into());
         }
-        let mut plan =
-            Self { rootfs: spec.rootfs.clone(), rootfs_flags: root_flags(&spec.rootfs_options)?, steps: Vec::new() };
+        let mut plan = Self {
+            rootfs: spec.rootfs.clone(),
+            rootfs_flags: root_flags(&spec.rootfs_options)?,
+            steps: Vec::new(),
+        };
         plan.proc();
         plan.sys(facts);
         plan.dev(facts);
@@ -94,32 +98,46 @@ impl Plan {
     }
 
     fn dev(&mut self, facts: &Facts) {
-        let dev = Mount::fs("tmpfs", "/dev", Flags::NOSUID, "size=500k,mode=755").create(Create::Dir);
+        let dev =
+            Mount::fs("tmpfs", "/dev", Flags::NOSUID, "size=500k,mode=755").create(Create::Dir);
         self.mount(dev);
         for name in DEVICES.iter().filter(|n| facts.devices.iter().any(|d| d == *n)) {
             let source = Source::Outside { path: format!("/dev/{name}"), recursive: false };
             self.mount(Mount::new(source, &format!("/dev/{name}")).create(Create::File));
         }
-        for (name, target) in [("fd", "/proc/self/fd"), ("stdin", "fd/0"), ("stdout", "fd/1"), ("stderr", "fd/2")] {
+        for (name, target) in
+            [("fd", "/proc/self/fd"), ("stdin", "fd/0"), ("stdout", "fd/1"), ("stderr", "fd/2")]
+        {
             self.steps.push(Step::Link(format!("/dev/{name}"), target.into()));
         }
         let quiet = Flags::NOSUID.with(Flags::NODEV);
         self.mount(Mount::fs("tmpfs", "/dev/shm", quiet, "mode=1777").create(Create::Dir));
-        self.mount(Mount::fs("mqueue", "/dev/mqueue", quiet.with(Flags::NOEXEC), "").create(Create::Dir).optional());
+        self.mount(
+            Mount::fs("mqueue", "/dev/mqueue", quiet.with(Flags::NOEXEC), "")
+                .create(Create::Dir)
+                .optional(),
+        );
     }
 
     fn terminals(&mut self, facts: &Facts) {
         let gid = if facts.tty_group { "gid=5,mode=620," } else { "mode=600," };
         let data = format!("newinstance,{gid}ptmxmode=666,max=1024");
-        self.mount(Mount::fs("devpts", "/dev/pts", Flags::NOSUID.with(Flags::NOEXEC), &data).create(Create::Dir));
-        let ptmx = Mount::new(Source::Inside("/dev/pts/ptmx".into()), "/dev/ptmx").create(Create::File);
+        self.mount(
+            Mount::fs("devpts", "/dev/pts", Flags::NOSUID.with(Flags::NOEXEC), &data)
+                .create(Create::Dir),
+        );
+        let ptmx =
+            Mount::new(Source::Inside("/dev/pts/ptmx".into()), "/dev/ptmx").create(Create::File);
         self.mount(ptmx);
     }
 
     fn entries(&mut self, spec: &Spec) -> Result<(), String> {
         for line in &spec.mounts {
-            let mount = mount::parse(line, &spec.rootfs).map_err(|e| format!("lxc.mount.entry: {e}"))?;
-            if ["/proc", "/sys", "/dev", "/dev/shm", "/dev/mqueue", "/dev/pts"].contains(&&*mount.target) {
+            let mount =
+                mount::parse(line, &spec.rootfs).map_err(|e| format!("lxc.mount.entry: {e}"))?;
+            if ["/proc", "/sys", "/dev", "/dev/shm", "/dev/mqueue", "/dev/pts"]
+                .contains(&&*mount.target)
+            {
                 continue; // made above, and at least as well
             }
             self.mount(mount);
@@ -130,7 +148,10 @@ impl Plan {
     fn helpers(&mut self, facts: &Facts) {
         let Some(path) = &facts.own_program else { return };
         let source = Source::Outside { path: path.clone(), recursive: false };
-        self.mount(Mount { flags: Flags::RDONLY, ..Mount::new(source, super::image::OWN_PATH).optional() });
+        self.mount(Mount {
+            flags: Flags::RDONLY,
+            ..Mount::new(source, super::image::OWN_PATH).optional()
+        });
     }
 
     fn masks(&mut self) {
@@ -164,31 +185,44 @@ mod tests {
     use super::*;
 
     fn plan(mounts: &[&str]) -> Plan {
-        let spec =
-            Spec { rootfs: "/r".into(), mounts: mounts.iter().map(|m| (*m).to_string()).collect(), ..Spec::default() };
+        let spec = Spec {
+            rootfs: "/r".into(),
+            mounts: mounts.iter().map(|m| (*m).to_string()).collect(),
+            ..Spec::default()
+        };
         let devices = ["null", "zero", "sda"].map(String::from).to_vec();
         Plan::make(&spec, &Facts { devices, own_network: true, ..Facts::default() }).unwrap()
     }
 
     fn targets(plan: &Plan) -> Vec<&str> {
-        plan.steps.iter().filter_map(|s| if let Step::Mount(m) = s { Some(&*m.target) } else { None }).collect()
+        plan.steps
+            .iter()
+            .filter_map(|s| if let Step::Mount(m) = s { Some(&*m.target) } else { None })
+            .collect()
     }
 
     /// A person's mounts come after the room is furnished and before the masks, so that nothing lifts a mask.
     #[test]
     fn masks_come_last() {
-        let plan = plan(&["/evil proc/kcore none bind 0 0", "/mnt/gv0 srv none bind,create=dir 0 0"]);
+        let plan =
+            plan(&["/evil proc/kcore none bind 0 0", "/mnt/gv0 srv none bind,create=dir 0 0"]);
         let at = |t: &str| targets(&plan).iter().rposition(|x| *x == t).unwrap();
         assert!(at("/dev/pts") < at("/srv") && at("/srv") < at("/proc/kcore"));
-        assert!(at("/proc/kcore") > targets(&plan).iter().position(|x| *x == "/proc/kcore").unwrap());
+        assert!(
+            at("/proc/kcore") > targets(&plan).iter().position(|x| *x == "/proc/kcore").unwrap()
+        );
     }
 
     /// `/proc/sys` is read-only but for the network's part, which belongs to the container.
     #[test]
     fn kernel_settings_are_read_only() {
         let plan = plan(&[]);
-        let sys = plan.steps.iter().filter_map(|s| if let Step::Mount(m) = s { Some(m) } else { None });
-        let sys: Vec<_> = sys.filter(|m| m.target.starts_with("/proc/sys")).map(|m| (&*m.target, m.flags.0)).collect();
+        let sys =
+            plan.steps.iter().filter_map(|s| if let Step::Mount(m) = s { Some(m) } else { None });
+        let sys: Vec<_> = sys
+            .filter(|m| m.target.starts_with("/proc/sys"))
+            .map(|m| (&*m.target, m.flags.0))
+            .collect();
         assert!(sys.contains(&("/proc/sysrq-trigger", 1)));
         assert!(sys.contains(&("/proc/sys", 1)) && sys.contains(&("/proc/sys/net", 0)));
     }
@@ -196,7 +230,11 @@ mod tests {
     /// Without a root there is no plan, and a bad entry is named.
     #[test]
     fn errors_say_what_is_missing() {
-        assert!(Plan::make(&Spec::default(), &Facts::default()).unwrap_err().contains("lxc.rootfs.path"));
+        assert!(
+            Plan::make(&Spec::default(), &Facts::default())
+                .unwrap_err()
+                .contains("lxc.rootfs.path")
+        );
         let spec = Spec { rootfs: "/r".into(), mounts: vec!["/x".into()], ..Spec::default() };
         assert!(Plan::make(&spec, &Facts::default()).unwrap_err().contains("lxc.mount.entry"));
     }

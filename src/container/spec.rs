@@ -31,9 +31,9 @@ fn directory(value: &str) -> Result<String, String> {
     match value.split_once(':') {
         None => Ok(trimmed(value)),
         Some(("dir", path)) => Ok(trimmed(path)),
-        Some((backend, _)) => {
-            Err(format!("there is no backend `{backend}`: mount what it shall be, and name the directory"))
-        }
+        Some((backend, _)) => Err(format!(
+            "there is no backend `{backend}`: mount what it shall be, and name the directory"
+        )),
     }
 }
 
@@ -60,12 +60,18 @@ impl Spec {
         spec.init = vec!["/sbin/init".into()];
         let mut old = 0;
         for entry in entries {
-            let done = match entry.key.strip_prefix("lxc.net.").or(entry.key.strip_prefix("lxc.network.")) {
-                Some(_) => take_network(&mut spec.net, &mut old, entry),
-                None => spec.take(entry),
-            };
-            if !done.map_err(|why| Malformed { at: entry.at.clone(), why: format!("{}: {why}", entry.written) })? {
-                spec.notes.push(format!("{}: {}: not known here, left out", entry.at, entry.written));
+            let done =
+                match entry.key.strip_prefix("lxc.net.").or(entry.key.strip_prefix("lxc.network."))
+                {
+                    Some(_) => take_network(&mut spec.net, &mut old, entry),
+                    None => spec.take(entry),
+                };
+            if !done.map_err(|why| Malformed {
+                at: entry.at.clone(),
+                why: format!("{}: {why}", entry.written),
+            })? {
+                spec.notes
+                    .push(format!("{}: {}: not known here, left out", entry.at, entry.written));
             }
         }
         Ok(spec)
@@ -82,7 +88,8 @@ impl Spec {
         match entry.key.strip_prefix("lxc.").unwrap_or("") {
             "rootfs.path" => self.rootfs = directory(value)?,
             "rootfs.options" => self.rootfs_options = value.into(),
-            "rootfs.mount" | "rootfs.managed" | "arch" | "tty" | "tty.max" | "tty.dir" | "console.path" | "kmsg" => {}
+            "rootfs.mount" | "rootfs.managed" | "arch" | "tty" | "tty.max" | "tty.dir"
+            | "console.path" | "kmsg" => {}
             // There are as many as anybody needs, and the images' own init ends by SIGPWR.
             "pts" | "pty.max" | "haltsignal" | "signal.halt" => {}
             "monitor.unshare" | "log.file" | "log.level" | "log.syslog" | "hook.version" => {}
@@ -92,20 +99,27 @@ impl Spec {
             "autodev" if value == "1" => {}
             "cap.drop" if value.split_whitespace().all(is_dropped) => {}
             // A container has the device nodes of the list, whatever is said about them.
-            key => return Ok(key.starts_with("cgroup.devices.") || key.starts_with("cgroup2.devices.")),
+            key => {
+                return Ok(key.starts_with("cgroup.devices.") || key.starts_with("cgroup2.devices."));
+            }
         }
         Ok(true)
     }
 }
 
 /// Takes an interface's entry in. Old configurations do not number them: each `lxc.network.type` begins the next; `old` counts them.
-fn take_network(all: &mut BTreeMap<u32, Net>, old: &mut u32, entry: &Entry) -> Result<bool, String> {
+fn take_network(
+    all: &mut BTreeMap<u32, Net>,
+    old: &mut u32,
+    entry: &Entry,
+) -> Result<bool, String> {
     let (number, key) = if let Some(key) = entry.key.strip_prefix("lxc.network.") {
         *old += u32::from(key == "type");
         (old.saturating_sub(1), key)
     } else {
         let rest = entry.key.strip_prefix("lxc.net.").unwrap_or_default();
-        let (number, key) = rest.split_once('.').ok_or("interfaces are numbered: lxc.net.0.type")?;
+        let (number, key) =
+            rest.split_once('.').ok_or("interfaces are numbered: lxc.net.0.type")?;
         (number.parse().map_err(|_| format!("`{number}` is not a number"))?, key)
     };
     let net = all.entry(number).or_default();
@@ -117,7 +131,9 @@ fn take_network(all: &mut BTreeMap<u32, Net>, old: &mut u32, entry: &Entry) -> R
         "link" => net.link = some,
         "name" => net.name = some,
         "flags" | "hwaddr" => {} // it is up, and the kernel gives it an address
-        "ipv4" | "ipv4.address" => list(&mut net.ipv4, value.split_whitespace().next().unwrap_or_default()),
+        "ipv4" | "ipv4.address" => {
+            list(&mut net.ipv4, value.split_whitespace().next().unwrap_or_default())
+        }
         "ipv4.gateway" => net.gateway = some,
         _ => return Ok(false),
     }
@@ -130,15 +146,23 @@ fn list(all: &mut Vec<String>, value: &str) {
 }
 
 /// What is taken from every container: what touches the machine beneath it. Names as in `lxc.cap.drop`, numbers as in capabilities(7).
-pub const DROPPED: &[(&str, i32)] =
-    &[("sys_module", 16), ("sys_rawio", 17), ("sys_time", 25), ("mac_override", 32), ("mac_admin", 33)];
+pub const DROPPED: &[(&str, i32)] = &[
+    ("sys_module", 16),
+    ("sys_rawio", 17),
+    ("sys_time", 25),
+    ("mac_override", 32),
+    ("mac_admin", 33),
+];
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn spec(text: &str) -> Result<Spec, Malformed> {
-        Spec::read("c1", &crate::container::config::read("config", text, &mut |_| Err("none".into()))?)
+        Spec::read(
+            "c1",
+            &crate::container::config::read("config", text, &mut |_| Err("none".into()))?,
+        )
     }
 
     /// The configuration in the homework's picture, old keys and all.
@@ -170,7 +194,10 @@ mod tests {
             ("lxc.net.0.type = macvlan", "veth empty none"),
         ] {
             let said = spec(line).unwrap_err().to_string();
-            assert!(said.starts_with("config:1: lxc.") && said.contains(says), "{line:?} said {said:?}");
+            assert!(
+                said.starts_with("config:1: lxc.") && said.contains(says),
+                "{line:?} said {said:?}"
+            );
         }
     }
 }

@@ -51,7 +51,9 @@ impl Kernel {
 
     pub fn mount(&self, target: &Path, mount: &Mount<'_>) -> nix::Result<()> {
         let (fd, uid, gid) = (self.device.as_raw_fd(), geteuid(), getegid());
-        let mut data = format!("fd={fd},rootmode=40000,user_id={uid},group_id={gid},default_permissions,allow_other");
+        let mut data = format!(
+            "fd={fd},rootmode=40000,user_id={uid},group_id={gid},default_permissions,allow_other"
+        );
         if mount.max_read > 0 {
             data += &format!(",max_read={}", mount.max_read);
         }
@@ -87,18 +89,25 @@ impl Kernel {
 
     fn entry(&self, parent: u64, name: &OsStr, flags: u32) {
         let length = name.len() as u32;
-        let (parent, length, flags) = (parent.to_ne_bytes(), length.to_ne_bytes(), flags.to_ne_bytes());
+        let (parent, length, flags) =
+            (parent.to_ne_bytes(), length.to_ne_bytes(), flags.to_ne_bytes());
         self.notify(INVAL_ENTRY, &[&parent, &length, &flags, name.as_bytes(), b"\0"]);
     }
 
     /// Cached content of a file between two offsets is thrown out.
     pub fn drop_pages(&self, ino: u64, offset: u64, length: u64) {
-        self.notify(INVAL_INODE, &[&ino.to_ne_bytes(), &offset.to_ne_bytes(), &length.to_ne_bytes()]);
+        self.notify(
+            INVAL_INODE,
+            &[&ino.to_ne_bytes(), &offset.to_ne_bytes(), &length.to_ne_bytes()],
+        );
     }
 
     /// Attributes of an object are thrown out. Safe while the kernel waits for our answer about it.
     pub fn forget_attributes(&self, ino: u64) {
-        self.notify(INVAL_INODE, &[&ino.to_ne_bytes(), &(-1i64).to_ne_bytes(), &0i64.to_ne_bytes()]);
+        self.notify(
+            INVAL_INODE,
+            &[&ino.to_ne_bytes(), &(-1i64).to_ne_bytes(), &0i64.to_ne_bytes()],
+        );
     }
 
     /// Attributes and cached content of an object are thrown out.
@@ -165,7 +174,8 @@ pub fn file_type(mode: u32) -> FileType {
 /// A time from seconds since the epoch, possibly negative, and nanoseconds after that second.
 pub fn system_time(seconds: i64, nanos: u32) -> SystemTime {
     let whole = Duration::from_secs(seconds.unsigned_abs());
-    let base = if seconds < 0 { UNIX_EPOCH.checked_sub(whole) } else { UNIX_EPOCH.checked_add(whole) };
+    let base =
+        if seconds < 0 { UNIX_EPOCH.checked_sub(whole) } else { UNIX_EPOCH.checked_add(whole) };
     base.unwrap_or(UNIX_EPOCH) + Duration::from_nanos(nanos.into())
 }
 

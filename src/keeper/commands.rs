@@ -28,14 +28,22 @@ fn is_server(name: &str) -> bool {
 
 impl Keeper {
     /// Carries out a command and records that it was asked for.
-    pub(super) async fn carry_out(self: &Rc<Self>, command: Command, by: &str) -> Result<Value, Refusal> {
+    pub(super) async fn carry_out(
+        self: &Rc<Self>,
+        command: Command,
+        by: &str,
+    ) -> Result<Value, Refusal> {
         let text = command.to_string();
-        let only_looks = matches!(command, Command::Status | Command::Log(_) | Command::Ask(..) | Command::Server(_));
+        let only_looks = matches!(
+            command,
+            Command::Status | Command::Log(_) | Command::Ask(..) | Command::Server(_)
+        );
         if only_looks {
             return self.execute(command).await;
         }
         let by = by.to_string();
-        let cause = self.report(None, What::Command { text: text.clone(), by: by.clone(), refused: None });
+        let cause =
+            self.report(None, What::Command { text: text.clone(), by: by.clone(), refused: None });
         let result = COMMAND.scope(cause.clone(), self.execute(command)).await;
         if let Err(refused) = &result {
             self.report(Some(cause), What::Command { text, by, refused: Some(refused.clone()) });
@@ -49,7 +57,8 @@ impl Keeper {
             Command::Nodes(count) => self.have_nodes(count).await,
             Command::Renew => self.renew().await,
             Command::Start(names) => {
-                let (servers, others): (Vec<Name>, _) = names.into_iter().partition(|name| is_server(name));
+                let (servers, others): (Vec<Name>, _) =
+                    names.into_iter().partition(|name| is_server(name));
                 self.start_all(&others).await?;
                 for name in &servers {
                     self.boot(name).await?;
@@ -63,12 +72,16 @@ impl Keeper {
                 }
                 Ok(if all == names { Value::Null } else { json!(all) })
             }
-            Command::Pause(names) => {
-                self.all_of(&names).iter().try_for_each(|name| self.pause(name, true)).map(|()| Value::Null)
-            }
-            Command::Resume(names) => {
-                self.all_of(&names).iter().try_for_each(|name| self.pause(name, false)).map(|()| Value::Null)
-            }
+            Command::Pause(names) => self
+                .all_of(&names)
+                .iter()
+                .try_for_each(|name| self.pause(name, true))
+                .map(|()| Value::Null),
+            Command::Resume(names) => self
+                .all_of(&names)
+                .iter()
+                .try_for_each(|name| self.pause(name, false))
+                .map(|()| Value::Null),
             Command::Cut(links) => self.rule(&links, |rule| rule.cut = true).await,
             Command::Heal(links) => self.rule(&links, |rule| *rule = Default::default()).await,
             Command::Hold(links) => self.rule(&links, |rule| rule.held = true).await,
@@ -87,7 +100,9 @@ impl Keeper {
                 Ok(self.status().await)
             }
             Command::Log(node) => self.log(&node).await,
-            Command::Server(name) if self.see(|world| world.processes.get(&name).is_some_and(|p| !p.is_alive())) => {
+            Command::Server(name)
+                if self.see(|world| world.processes.get(&name).is_some_and(|p| !p.is_alive())) =>
+            {
                 Err(self.no_such(&name))
             }
             Command::Server(name) => self.server(&name).await,
@@ -97,7 +112,8 @@ impl Keeper {
 
     /// Refuses, before anything is done, a command that names who is not there, or who cannot be killed, paused or started.
     fn check(&self, command: &Command) -> Result<(), Refusal> {
-        let is_known = |name: &Name| is_server(name) || self.see(|world| world.processes.contains_key(name));
+        let is_known =
+            |name: &Name| is_server(name) || self.see(|world| world.processes.contains_key(name));
         if let Some(name) = command.named().into_iter().find(|name| !is_known(name)) {
             return Err(self.no_such(name));
         }
@@ -106,12 +122,24 @@ impl Keeper {
                 self.all_of(names).iter().try_for_each(|name| self.signal(name, None))
             }
             Command::Start(names) => {
-                let is_ours = |name: &&Name| is_server(name) || self.processes.borrow().is_ours(name);
+                let is_ours =
+                    |name: &&Name| is_server(name) || self.processes.borrow().is_ours(name);
                 let is_paused = |name: &&Name| {
-                    self.see(|world| world.processes.get(*name).is_some_and(|process| process.state == State::Paused))
+                    self.see(|world| {
+                        world
+                            .processes
+                            .get(*name)
+                            .is_some_and(|process| process.state == State::Paused)
+                    })
                 };
-                names.iter().find(|name| !is_ours(name)).map_or(Ok(()), |name| Err(self.not_ours(name)))?;
-                names.iter().find(is_paused).map_or(Ok(()), |name| Err(super::stopped::is_paused(name)))
+                names
+                    .iter()
+                    .find(|name| !is_ours(name))
+                    .map_or(Ok(()), |name| Err(self.not_ours(name)))?;
+                names
+                    .iter()
+                    .find(is_paused)
+                    .map_or(Ok(()), |name| Err(super::stopped::is_paused(name)))
             }
             _ => Ok(()),
         }
@@ -120,12 +148,20 @@ impl Keeper {
     /// Those who are meant. By a server, as when its power fails, all that runs on it; on the one where the person sits, what was
     /// mounted there and the containers are left out. Of several, those that have ended already are left out.
     fn all_of(&self, names: &[Name]) -> Vec<Name> {
-        let stays = |p: &Process| p.machine == machines::HOME_MACHINE && LAST.contains(&p.role.as_str());
+        let stays =
+            |p: &Process| p.machine == machines::HOME_MACHINE && LAST.contains(&p.role.as_str());
         let mut all = Vec::new();
         for name in names {
-            let on_it = |p: &Process| is_server(name) && p.machine == *name && p.is_alive() && !stays(p);
-            let on_it: Vec<Name> = self
-                .see(|world| world.processes.iter().filter(|(_, p)| on_it(p)).map(|(name, _)| name.clone()).collect());
+            let on_it =
+                |p: &Process| is_server(name) && p.machine == *name && p.is_alive() && !stays(p);
+            let on_it: Vec<Name> = self.see(|world| {
+                world
+                    .processes
+                    .iter()
+                    .filter(|(_, p)| on_it(p))
+                    .map(|(name, _)| name.clone())
+                    .collect()
+            });
             all.extend(if on_it.is_empty() { vec![name.clone()] } else { on_it });
         }
         let mut seen = BTreeSet::new();
@@ -142,7 +178,10 @@ impl Keeper {
         let names: Vec<Name> = (1..=count).map(|i| format!("n{i}")).collect();
         let present = self.processes.borrow().of_role("node");
         if !present.is_empty() && present != names {
-            return Err(format!("this world has {} nodes already; open another for {count}", present.len()));
+            return Err(format!(
+                "this world has {} nodes already; open another for {count}",
+                present.len()
+            ));
         }
         for name in &names {
             let program = self.node_program(name, &names)?;
@@ -161,7 +200,9 @@ impl Keeper {
         self.rule(&Links::All, |rule| *rule = Default::default()).await?;
         for name in &names {
             match std::fs::remove_dir_all(self.node_data(name)) {
-                Err(why) if why.kind() != std::io::ErrorKind::NotFound => return Err(format!("{name}: {why}")),
+                Err(why) if why.kind() != std::io::ErrorKind::NotFound => {
+                    return Err(format!("{name}: {why}"));
+                }
                 _ => {}
             }
             let program = self.node_program(name, &names)?;
@@ -172,9 +213,12 @@ impl Keeper {
 
     pub(super) fn node_program(&self, name: &str, all: &[Name]) -> Result<Vec<String>, Refusal> {
         // Another time another one wins.
-        let seed =
-            self.see(|w| w.seed.wrapping_add(9 * w.processes.get(name).map_or(0, |node| u64::from(node.starts))));
-        let address = |name: &str| machines::address(name).ok_or_else(|| format!("there is no machine {name}"));
+        let seed = self.see(|w| {
+            w.seed.wrapping_add(9 * w.processes.get(name).map_or(0, |node| u64::from(node.starts)))
+        });
+        let address = |name: &str| {
+            machines::address(name).ok_or_else(|| format!("there is no machine {name}"))
+        };
         let number = all.iter().position(|other| other == name).unwrap_or(0) as u64;
         let mut args: Vec<String> = ["node", "--name", name].map(Into::into).into();
         args.extend(["--bind".into(), address(name)?.to_string()]);
@@ -200,7 +244,11 @@ impl Keeper {
         Ok(Value::Null)
     }
 
-    async fn rule(self: &Rc<Self>, links: &Links, change: impl Fn(&mut LinkRule)) -> Result<Value, Refusal> {
+    async fn rule(
+        self: &Rc<Self>,
+        links: &Links,
+        change: impl Fn(&mut LinkRule),
+    ) -> Result<Value, Refusal> {
         self.set_rules(links, change);
         self.retune().await;
         Ok(Value::Null)
@@ -232,7 +280,8 @@ impl Keeper {
     }
 
     async fn client(&self, node: &str, words: &[String]) -> Result<Value, Refusal> {
-        let address = machines::address(node).ok_or_else(|| format!("{node} is no node: it has no clients"))?;
+        let address = machines::address(node)
+            .ok_or_else(|| format!("{node} is no node: it has no clients"))?;
         let reply = node_client::request(SocketAddr::from((address, CLIENT_PORT)), words);
         unless_stopped(node, self.role_pid(node)?, reply).await
     }
@@ -245,7 +294,11 @@ impl Keeper {
         let exe = std::env::current_exe().map_err(|e| e.to_string())?;
         let data = self.node_data(node);
         let args = ["node", "--name", node, "--show-log", "--data", &data];
-        let out = tokio::process::Command::new(exe).args(args).output().await.map_err(|e| e.to_string())?;
+        let out = tokio::process::Command::new(exe)
+            .args(args)
+            .output()
+            .await
+            .map_err(|e| e.to_string())?;
         if !out.status.success() {
             return Err(String::from_utf8_lossy(&out.stderr).trim().to_string());
         }
@@ -256,10 +309,14 @@ impl Keeper {
     async fn status(&self) -> Value {
         let mut status = self.see(crate::world::world_state::World::status);
         status["waiting"] = json!(self.waiting());
-        let nodes = status["nodes"].as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut);
+        let nodes =
+            status["nodes"].as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut);
         let asked = nodes.map(|node| async {
-            let (name, words) = (node["name"].as_str().unwrap_or_default().to_owned(), vec!["status".into()]);
-            let answer = tokio::time::timeout(Duration::from_secs(1), self.ask(&name, Ask::Words(words))).await;
+            let (name, words) =
+                (node["name"].as_str().unwrap_or_default().to_owned(), vec!["status".into()]);
+            let answer =
+                tokio::time::timeout(Duration::from_secs(1), self.ask(&name, Ask::Words(words)))
+                    .await;
             if let Ok(Ok(Value::Object(fresh))) = answer {
                 node.extend(fresh);
             }
@@ -274,7 +331,10 @@ impl Keeper {
             return Ok(json!(std::process::id()));
         }
         if !is_server(name) {
-            return Err(format!("there is no server {name}; there are server1 to server{}", machines::SERVERS));
+            return Err(format!(
+                "there is no server {name}; there are server1 to server{}",
+                machines::SERVERS
+            ));
         }
         self.processes.borrow_mut().learn(name, vec!["server".into(), name.into()]);
         self.start_all(&[name.into()]).await?;

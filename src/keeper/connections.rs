@@ -111,7 +111,11 @@ impl Keeper {
         let (kind, machine, pid) = (role.kind.clone(), role.machine.clone(), role.pid);
         self.roles.borrow_mut().by_name.insert(name.into(), role);
         if !self.processes.borrow().is_ours(name) {
-            self.report_of(name, None, What::Process(Process::Started { role: kind, machine, pid }));
+            self.report_of(
+                name,
+                None,
+                What::Process(Process::Started { role: kind, machine, pid }),
+            );
         }
         self.retune_soon();
     }
@@ -123,8 +127,12 @@ impl Keeper {
                 _ if !self.is_role(name, pid) => {}
                 ToKeeper::Event(event) => self.take(*event),
                 ToKeeper::Answer { id, result } => {
-                    let waiting =
-                        self.roles.borrow_mut().by_name.get_mut(name).and_then(|role| role.waiting.remove(&id));
+                    let waiting = self
+                        .roles
+                        .borrow_mut()
+                        .by_name
+                        .get_mut(name)
+                        .and_then(|role| role.waiting.remove(&id));
                     waiting.into_iter().for_each(|told| drop(told.send(result.clone())));
                 }
                 _ => {}
@@ -148,7 +156,11 @@ impl Keeper {
     }
 
     /// Serves a client; gives the task of a request to a node, which may take long.
-    fn serve_client(self: &Rc<Self>, message: ToKeeper, out: &mpsc::Sender<FromKeeper>) -> Option<JoinHandle<()>> {
+    fn serve_client(
+        self: &Rc<Self>,
+        message: ToKeeper,
+        out: &mpsc::Sender<FromKeeper>,
+    ) -> Option<JoinHandle<()>> {
         match message {
             ToKeeper::Do { id, command, by } => {
                 let (keeper, out) = (Rc::clone(self), out.clone());
@@ -179,7 +191,9 @@ impl Keeper {
         };
         let answer = async { answer.await.map_err(|_| gone(who))? };
         let late = || Err(format!("{who} did not answer within {} s", PATIENCE.as_secs()));
-        tokio::time::timeout(PATIENCE, unless_stopped(who, pid, answer)).await.unwrap_or_else(|_| late())
+        tokio::time::timeout(PATIENCE, unless_stopped(who, pid, answer))
+            .await
+            .unwrap_or_else(|_| late())
     }
 
     /// Where a role takes machine-wire connections.

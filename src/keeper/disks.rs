@@ -67,6 +67,10 @@ impl Keeper {
     /// Where the files of a server, or of what a process sees, are for the keeper.
     fn root_of(&self, name: &str) -> Option<PathBuf> {
         let home = name == machines::HOME_MACHINE;
-        if home { Some("/".into()) } else { Some(format!("/proc/{}/root", self.role_pid(name).ok()?).into()) }
+        if home {
+            Some("/".into())
+        } else {
+            Some(format!("/proc/{}/root", self.role_pid(name).ok()?).into())
+        }
     }
 }

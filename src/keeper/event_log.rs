@@ -53,7 +53,14 @@ impl Record {
     /// Goes on with `world`, whose journal is in folder `dir`.
     pub fn open(world: World, dir: &Path) -> io::Result<Self> {
         let next = world.seq + 1;
-        Ok(Self { world, journal: Journal::open(dir)?, watchers: Vec::new(), next, unflushed: false, unsynced: false })
+        Ok(Self {
+            world,
+            journal: Journal::open(dir)?,
+            watchers: Vec::new(),
+            next,
+            unflushed: false,
+            unsynced: false,
+        })
     }
 
     /// Hands what is buffered to the kernel.
@@ -93,7 +100,8 @@ impl Watcher {
     fn show(&mut self, event: &Arc<Event>, world: &World) -> bool {
         if self.behind {
             if self.queue.capacity() == QUEUE {
-                self.behind = self.queue.try_send(FromKeeper::Snapshot(Box::new(world.clone()))).is_err();
+                self.behind =
+                    self.queue.try_send(FromKeeper::Snapshot(Box::new(world.clone()))).is_err();
             }
         } else {
             self.behind = self.queue.try_send(FromKeeper::Event(Arc::clone(event))).is_err();
@@ -109,7 +117,12 @@ impl Keeper {
     }
 
     /// Records something that happened to `who`, seen by the keeper. What has no other cause is done for the command.
-    pub(super) fn report_of(self: &Rc<Self>, who: &str, cause: Option<EventId>, what: What) -> EventId {
+    pub(super) fn report_of(
+        self: &Rc<Self>,
+        who: &str,
+        cause: Option<EventId>,
+        what: What,
+    ) -> EventId {
         let next = self.record.borrow().next;
         let (id, cause) = (format!("keeper#{next}"), cause.or_else(command));
         self.take(Event { seq: 0, id: id.clone(), who: who.into(), at: now(), cause, what });
@@ -152,7 +165,10 @@ impl Keeper {
     }
 
     /// The world after event `since` and what happened from then until now; nothing if the journal does not have it any more.
-    pub(super) fn recall(&self, since: Option<u64>) -> impl Future<Output = Vec<FromKeeper>> + use<> {
+    pub(super) fn recall(
+        &self,
+        since: Option<u64>,
+    ) -> impl Future<Output = Vec<FromKeeper>> + use<> {
         let mut record = self.record.borrow_mut();
         record.flush();
         let (folder, now) = (self.dir.join("journal"), record.world.seq);
@@ -175,7 +191,11 @@ impl Keeper {
     }
 
     /// Waits until the world is as asked, for `at_most`; false if it did not come about.
-    pub(super) async fn until(&self, at_most: Duration, mut reached: impl FnMut(&World) -> bool) -> bool {
+    pub(super) async fn until(
+        &self,
+        at_most: Duration,
+        mut reached: impl FnMut(&World) -> bool,
+    ) -> bool {
         let deadline = tokio::time::Instant::now() + at_most;
         loop {
             // Listening begins before looking, so that nothing can happen between the two.

@@ -71,7 +71,8 @@ impl Switch {
     /// A switch with its listening socket; `seed` decides what gets lost.
     pub async fn listen(seed: u64) -> io::Result<Self> {
         let listener = TcpListener::bind((machines::switch(), machines::SWITCH_PORT)).await?;
-        let (listener, chance) = (RefCell::new(Some(listener)), RefCell::new(StdRng::seed_from_u64(seed)));
+        let (listener, chance) =
+            (RefCell::new(Some(listener)), RefCell::new(StdRng::seed_from_u64(seed)));
         Ok(Self { listener, held: RefCell::default(), frozen: Cell::new(false), chance })
     }
 
@@ -121,7 +122,13 @@ impl Keeper {
     }
 
     /// Decides what becomes of a message that enters a link.
-    fn admit(self: &Rc<Self>, message: Message, cause: Option<String>, frame: Bytes, lane: &mpsc::Sender<Letter>) {
+    fn admit(
+        self: &Rc<Self>,
+        message: Message,
+        cause: Option<String>,
+        frame: Bytes,
+        lane: &mpsc::Sender<Letter>,
+    ) {
         let (rule, speed) = (self.rule_of(&message), self.see(|world| world.speed));
         self.report_of(&message.from, cause, What::Link(Link::Sent(message.clone())));
         if rule.cut || self.switch.happens(rule.loss) {
@@ -161,7 +168,11 @@ impl Keeper {
     }
 
     /// Waits until a letter may go. One that became held or cut in the meantime does not.
-    async fn ripe(self: &Rc<Self>, letter: Letter, lane: &mpsc::WeakSender<Letter>) -> Option<Letter> {
+    async fn ripe(
+        self: &Rc<Self>,
+        letter: Letter,
+        lane: &mpsc::WeakSender<Letter>,
+    ) -> Option<Letter> {
         // A timer takes a millisecond and more, even for what is due.
         if letter.due > Instant::now() {
             tokio::time::sleep_until(letter.due).await;
@@ -184,7 +195,12 @@ impl Keeper {
     }
 
     /// The lane towards the machine that was dialled; connects to it when there is something to deliver.
-    async fn write_forth(self: Rc<Self>, call: Call, mut letters: mpsc::Receiver<Letter>, back: mpsc::Sender<Letter>) {
+    async fn write_forth(
+        self: Rc<Self>,
+        call: Call,
+        mut letters: mpsc::Receiver<Letter>,
+        back: mpsc::Sender<Letter>,
+    ) {
         let mut line = None;
         while let Some(letter) = letters.recv().await {
             let Some(letter) = self.ripe(letter, &call.lane).await else { continue };
@@ -255,11 +271,13 @@ impl Keeper {
     /// The links of a set: those between machines that run or ran or are named, and any other that has a rule.
     fn links_in(&self, links: &Links) -> BTreeSet<(Name, Name)> {
         self.see(|world| {
-            let machines = world.processes.iter().filter(|(_, p)| p.role != "server").map(|(name, _)| name);
+            let machines =
+                world.processes.iter().filter(|(_, p)| p.role != "server").map(|(name, _)| name);
             let names: Vec<&Name> = machines.chain(links.named()).collect();
             let between = names.iter().flat_map(|from| names.iter().map(move |to| (*from, *to)));
             let ruled = world.links.rules.iter().map(|(from, to, _)| (from, to));
-            let chosen = between.chain(ruled).filter(|(from, to)| from != to && links.contains(from, to));
+            let chosen =
+                between.chain(ruled).filter(|(from, to)| from != to && links.contains(from, to));
             chosen.map(|(from, to)| (from.clone(), to.clone())).collect()
         })
     }
@@ -269,7 +287,9 @@ impl Keeper {
     fn rule_of(&self, message: &Message) -> LinkRule {
         let Message { from, to, .. } = message;
         self.see(|world| {
-            let machine = |name: &Name| world.processes.get(name).map_or_else(|| name.clone(), |p| p.machine.clone());
+            let machine = |name: &Name| {
+                world.processes.get(name).map_or_else(|| name.clone(), |p| p.machine.clone())
+            };
             let own = world.links.rule(from, to);
             if own.is_clear() { world.links.rule(&machine(from), &machine(to)) } else { own }
         })
@@ -278,9 +298,11 @@ impl Keeper {
     /// Lets go, in order, of the held messages that `goes` picks.
     fn release(self: &Rc<Self>, goes: impl Fn(&Self, &Held) -> bool) {
         let held = self.switch.held.take();
-        let (go, stay): (VecDeque<_>, VecDeque<_>) = held.into_iter().partition(|held| goes(self, held));
+        let (go, stay): (VecDeque<_>, VecDeque<_>) =
+            held.into_iter().partition(|held| goes(self, held));
         *self.switch.held.borrow_mut() = stay;
-        go.into_iter().for_each(|held| self.post(Letter { command: command(), ..held.letter }, &held.lane));
+        go.into_iter()
+            .for_each(|held| self.post(Letter { command: command(), ..held.letter }, &held.lane));
     }
 
     /// Stops or starts time on the links.
@@ -294,7 +316,10 @@ impl Keeper {
     /// The messages that can be delivered by hand, oldest first.
     pub(super) fn waiting(&self) -> Vec<Message> {
         let held = self.switch.held.borrow();
-        held.iter().map(|held| held.letter.message.clone()).filter(|message| self.may_arrive(message)).collect()
+        held.iter()
+            .map(|held| held.letter.message.clone())
+            .filter(|message| self.may_arrive(message))
+            .collect()
     }
 
     fn may_arrive(&self, message: &Message) -> bool {
@@ -320,10 +345,16 @@ impl Keeper {
     }
 
     /// Delivers one held message, or loses it. What is just being sent may take a moment to come.
-    pub(super) async fn with_held(self: &Rc<Self>, which: &Which, arrives: bool) -> Result<Message, Refusal> {
+    pub(super) async fn with_held(
+        self: &Rc<Self>,
+        which: &Which,
+        arrives: bool,
+    ) -> Result<Message, Refusal> {
         let fits = |message: &Message| match which {
             Which::Id(id) => message.id == *id,
-            Which::Oldest(links) => links.contains(&message.from, &message.to) && self.may_arrive(message),
+            Which::Oldest(links) => {
+                links.contains(&message.from, &message.to) && self.may_arrive(message)
+            }
         };
         let none = match self.switch.frozen.get() {
             true => "no message is on its way there; do first what sends one, such as a write",
@@ -340,7 +371,10 @@ impl Keeper {
 
     /// In a frozen world: delivers the oldest message that waits for `to`.
     pub(super) async fn step_message(self: &Rc<Self>, to: &str) -> Result<Message, Refusal> {
-        let held = self.held(|message| message.to == to).await.ok_or(format!("no message waits for {to}"))?;
+        let held = self
+            .held(|message| message.to == to)
+            .await
+            .ok_or(format!("no message waits for {to}"))?;
         let told = held.letter.message.clone();
         self.deliver_held(held).await;
         Ok(told)
@@ -352,7 +386,8 @@ impl Keeper {
         (letter.due, letter.at_once, letter.command) = (Instant::now(), true, command());
         let id = letter.message.id.clone();
         self.post(letter, &lane);
-        self.until(DIAL, |world| !world.links.flying.iter().any(|flying| flying.message.id == id)).await;
+        self.until(DIAL, |world| !world.links.flying.iter().any(|flying| flying.message.id == id))
+            .await;
     }
 }
 

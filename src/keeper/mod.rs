@@ -71,7 +71,9 @@ pub fn main(args: &[OsString]) -> u8 {
         [name, seed, ready, socket, dir] => (name, seed, ready, socket, Some(PathBuf::from(dir))),
         _ => return 2,
     };
-    let (Ok(seed), Some(ready), Some(socket)) = (seed.parse(), handed_down(ready), handed_down(socket)) else {
+    let (Ok(seed), Some(ready), Some(socket)) =
+        (seed.parse(), handed_down(ready), handed_down(socket))
+    else {
         return 2;
     };
     let mut ready = File::from(ready);
@@ -112,13 +114,20 @@ fn handed_down(number: &str) -> Option<OwnedFd> {
 
 impl Keeper {
     /// Reads the journal of an earlier run if there is one, and listens.
-    async fn open(dir: PathBuf, socket: OwnedFd, name: &str, seed: u64) -> Result<Rc<Self>, Refusal> {
+    async fn open(
+        dir: PathBuf,
+        socket: OwnedFd,
+        name: &str,
+        seed: u64,
+    ) -> Result<Rc<Self>, Refusal> {
         let journal = dir.join("journal");
         let read = || journal::replay(&journal, |_, _| ()).map_err(|e| e.to_string());
         let world = if journal.is_dir() { read()? } else { World::default() };
         let fresh = world == World::default();
-        let record = event_log::Record::open(world, &journal).map_err(|e| format!("{}: {e}", journal.display()))?;
-        let switch = link_switch::Switch::listen(seed).await.map_err(|e| format!("the link switch: {e}"))?;
+        let record = event_log::Record::open(world, &journal)
+            .map_err(|e| format!("{}: {e}", journal.display()))?;
+        let switch =
+            link_switch::Switch::listen(seed).await.map_err(|e| format!("the link switch: {e}"))?;
         let keeper = Rc::new(Self {
             dir,
             record: RefCell::new(record),

@@ -24,7 +24,8 @@ pub async fn request(address: SocketAddr, words: &[String]) -> Result<Value, Str
 async fn exchange(address: SocketAddr, words: &[String]) -> Result<Value, String> {
     let stream = TcpStream::connect(address).await.map_err(|e| format!("{address}: {e}"))?;
     let mut frames = Framed::new(stream, Resp2::default());
-    let words = words.iter().map(|word| BytesFrame::BulkString(word.clone().into_bytes().into())).collect();
+    let words =
+        words.iter().map(|word| BytesFrame::BulkString(word.clone().into_bytes().into())).collect();
     frames.send(BytesFrame::Array(words)).await.map_err(|e| format!("{address}: {e}"))?;
     match frames.next().await {
         Some(Ok(reply)) => in_json(reply),
@@ -35,10 +36,14 @@ async fn exchange(address: SocketAddr, words: &[String]) -> Result<Value, String
 
 fn in_json(frame: BytesFrame) -> Result<Value, String> {
     Ok(match frame {
-        BytesFrame::SimpleString(text) | BytesFrame::BulkString(text) => json!(String::from_utf8_lossy(&text)),
+        BytesFrame::SimpleString(text) | BytesFrame::BulkString(text) => {
+            json!(String::from_utf8_lossy(&text))
+        }
         BytesFrame::Integer(number) => json!(number),
         BytesFrame::Null => Value::Null,
-        BytesFrame::Array(items) => Value::Array(items.into_iter().map(in_json).collect::<Result<_, _>>()?),
+        BytesFrame::Array(items) => {
+            Value::Array(items.into_iter().map(in_json).collect::<Result<_, _>>()?)
+        }
         BytesFrame::Error(reason) => return Err(reason.to_string()),
     })
 }

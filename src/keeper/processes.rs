@@ -45,7 +45,11 @@ impl Processes {
 
     /// The names of the processes of one role, in order.
     pub fn of_role(&self, role: &str) -> Vec<Name> {
-        self.programs.iter().filter(|(_, args)| args[0] == role).map(|(name, _)| name.clone()).collect()
+        self.programs
+            .iter()
+            .filter(|(_, args)| args[0] == role)
+            .map(|(name, _)| name.clone())
+            .collect()
     }
 
     pub fn runs(&self, name: &str) -> bool {
@@ -78,10 +82,15 @@ impl Keeper {
         self.processes.borrow_mut().running.insert(name.into(), pid);
         let (role, machine) = (args[0].clone(), name.into());
         self.report_of(name, None, What::Process(Process::Started { role, machine, pid }));
-        let outputs = [
-            child.stdout.take().map(|out| tokio::task::spawn_local(Rc::clone(self).read_output(name.into(), out))),
-            child.stderr.take().map(|out| tokio::task::spawn_local(Rc::clone(self).read_output(name.into(), out))),
-        ];
+        let outputs =
+            [
+                child.stdout.take().map(|out| {
+                    tokio::task::spawn_local(Rc::clone(self).read_output(name.into(), out))
+                }),
+                child.stderr.take().map(|out| {
+                    tokio::task::spawn_local(Rc::clone(self).read_output(name.into(), out))
+                }),
+            ];
         let (keeper, name) = (Rc::clone(self), Name::from(name));
         tokio::task::spawn_local(async move {
             let status = child.wait().await;
@@ -96,7 +105,9 @@ impl Keeper {
     /// A node is born with the world's clock: told of it later, it would have held an election at full speed by then.
     fn clock_of(&self, role: &str) -> Vec<String> {
         let (speed, frozen) = self.see(|world| (world.speed, world.frozen));
-        let clock = ["--speed".into(), speed.to_string()].into_iter().chain(frozen.then(|| "--frozen".into()));
+        let clock = ["--speed".into(), speed.to_string()]
+            .into_iter()
+            .chain(frozen.then(|| "--frozen".into()));
         if role == "node" { clock.collect() } else { Vec::new() }
     }
 
@@ -123,7 +134,8 @@ impl Keeper {
     pub(super) async fn connected(&self, name: &str) -> Result<(), Refusal> {
         let deadline = tokio::time::Instant::now() + PATIENCE;
         while self.role_pid(name).is_err() {
-            let alive = !self.processes.borrow().is_ours(name) || self.processes.borrow().runs(name);
+            let alive =
+                !self.processes.borrow().is_ours(name) || self.processes.borrow().runs(name);
             if !alive || tokio::time::Instant::now() > deadline {
                 return Err(self.last_words(name));
             }
@@ -141,14 +153,23 @@ impl Keeper {
     pub(super) async fn kill(self: &Rc<Self>, name: &str) -> Result<(), Refusal> {
         self.signal(name, Some(Signal::SIGKILL))?;
         self.processes.borrow_mut().killed.extend(command().map(|command| (name.into(), command)));
-        let gone = self.until(PATIENCE, |world| world.processes.get(name).is_none_or(|p| !p.is_alive())).await;
-        if gone { Ok(()) } else { Err(format!("{name} is still there {} s after SIGKILL", PATIENCE.as_secs())) }
+        let gone = self
+            .until(PATIENCE, |world| world.processes.get(name).is_none_or(|p| !p.is_alive()))
+            .await;
+        if gone {
+            Ok(())
+        } else {
+            Err(format!("{name} is still there {} s after SIGKILL", PATIENCE.as_secs()))
+        }
     }
 
     /// Stops a process, or lets it go on: SIGSTOP, SIGCONT.
     pub(super) fn pause(self: &Rc<Self>, name: &str, stops: bool) -> Result<(), Refusal> {
-        let (signal, now) =
-            if stops { (Signal::SIGSTOP, Process::Paused) } else { (Signal::SIGCONT, Process::Resumed) };
+        let (signal, now) = if stops {
+            (Signal::SIGSTOP, Process::Paused)
+        } else {
+            (Signal::SIGCONT, Process::Resumed)
+        };
         self.signal(name, Some(signal))?;
         self.report_of(name, None, What::Process(now));
         Ok(())
@@ -158,7 +179,8 @@ impl Keeper {
     pub(super) fn signal(&self, name: &str, signal: Option<Signal>) -> Result<(), Refusal> {
         let ours = self.processes.borrow().running.get(name).copied();
         let pid = ours.map_or_else(|| self.role_pid(name), Ok)?;
-        kill(Pid::from_raw(pid), signal).map_err(|e| format!("{name} (pid {pid}) takes no signal: {e}"))
+        kill(Pid::from_raw(pid), signal)
+            .map_err(|e| format!("{name} (pid {pid}) takes no signal: {e}"))
     }
 
     /// Why nobody of this name can be reached.
@@ -167,9 +189,13 @@ impl Keeper {
         let servers = (1..=machines::SERVERS).map(|i| format!("server{i}"));
         let all: Vec<Name> = names.iter().cloned().chain(servers).collect();
         match near(name, all.iter().map(String::as_str)) {
-            Some(same) if same == name => format!("{name} does not run; `lab start {name}` starts it"),
+            Some(same) if same == name => {
+                format!("{name} does not run; `lab start {name}` starts it")
+            }
             Some(near) => format!("there is no {name}; did you mean {near}?"),
-            None if names.is_empty() => format!("there is no {name}; `lab nodes 3` makes n1, n2 and n3"),
+            None if names.is_empty() => {
+                format!("there is no {name}; `lab nodes 3` makes n1, n2 and n3")
+            }
             None => format!("there is no {name}; there are: {}", names.join(" ")),
         }
     }

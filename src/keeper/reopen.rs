@@ -37,9 +37,11 @@ impl Keeper {
     /// Brings back what ran, and says what did not come.
     pub(super) async fn reopen(self: &Rc<Self>) {
         self.report(None, What::Closed);
-        let Left { processes, containers } = self.see(|world| world.left.clone()).unwrap_or_default();
+        let Left { processes, containers } =
+            self.see(|world| world.left.clone()).unwrap_or_default();
         // Of the dead only mounts were still there: they come back to be killed again.
-        let mut ran: Vec<_> = processes.iter().filter(|(_, one)| one.is_alive() || one.role == "client").collect();
+        let mut ran: Vec<_> =
+            processes.iter().filter(|(_, one)| one.is_alive() || one.role == "client").collect();
         ran.sort_by_key(|(_, process)| process.since);
         self.freeze_links(self.see(|world| world.frozen));
         self.learn_nodes();
@@ -52,7 +54,10 @@ impl Keeper {
                 }
             } else {
                 lost.extend(
-                    join_all(due.map(|(name, process)| self.begin_again(name, process))).await.into_iter().flatten(),
+                    join_all(due.map(|(name, process)| self.begin_again(name, process)))
+                        .await
+                        .into_iter()
+                        .flatten(),
                 );
             }
             self.until(ACQUAINTED, World::is_acquainted).await;
@@ -79,7 +84,11 @@ impl Keeper {
     }
 
     /// Begins a process as it was begun before; gives its name and the reason if it does not come.
-    async fn begin_again(self: &Rc<Self>, name: &str, process: &Process) -> Option<(Name, Refusal)> {
+    async fn begin_again(
+        self: &Rc<Self>,
+        name: &str,
+        process: &Process,
+    ) -> Option<(Name, Refusal)> {
         let begun = match process.role.as_str() {
             "node" => self.start_all(&[name.into()]).await.map(drop),
             "server" => self.server(name).await.map(drop),
@@ -88,8 +97,9 @@ impl Keeper {
                 None => Err("it did not say how it was begun".into()),
             },
         };
-        let as_it_was =
-            begun.and_then(|()| if process.state == State::Paused { self.pause(name, true) } else { Ok(()) });
+        let as_it_was = begun.and_then(|()| {
+            if process.state == State::Paused { self.pause(name, true) } else { Ok(()) }
+        });
         as_it_was.err().map(|why| (name.into(), why))
     }
 
@@ -117,14 +127,24 @@ impl Keeper {
     /// A server is turned on: its manager starts with it, if it ever had one, and that starts its bricks. Where one is missing it begins anew.
     pub(super) async fn boot(self: &Rc<Self>, name: &str) -> Result<(), Refusal> {
         self.server(name).await?;
-        let (manager, ended) = (format!("{name}/glusterd"), |one: &Process| one.machine == name && !one.is_alive());
-        let lacks = |world: &World| world.processes.iter().any(|(at, one)| ended(one) && world.volume.of(at).is_some());
+        let (manager, ended) =
+            (format!("{name}/glusterd"), |one: &Process| one.machine == name && !one.is_alive());
+        let lacks = |world: &World| {
+            world.processes.iter().any(|(at, one)| ended(one) && world.volume.of(at).is_some())
+        };
         if self.see(lacks) && self.signal(&manager, None).is_ok() {
             self.kill(&manager).await?;
         }
         let manager = self.see(|world| world.processes.get(&manager).cloned());
-        if let Some(recipe) = manager.filter(|manager| !manager.is_alive()).and_then(|manager| manager.recipe) {
-            let out = self.command(&recipe).await?.output().await.map_err(|e| format!("{:?}: {e}", recipe.words))?;
+        if let Some(recipe) =
+            manager.filter(|manager| !manager.is_alive()).and_then(|manager| manager.recipe)
+        {
+            let out = self
+                .command(&recipe)
+                .await?
+                .output()
+                .await
+                .map_err(|e| format!("{:?}: {e}", recipe.words))?;
             if !out.status.success() {
                 return Err(String::from_utf8_lossy(&out.stderr).trim().into());
             }
@@ -140,8 +160,11 @@ impl Keeper {
             return Ok(());
         }
         let mounts = |container: &Container| container.room.clone().unwrap_or_default().mounts;
-        let there = self.see(|world| world.container.containers.get(name).map(mounts)).unwrap_or_default();
-        let missing = mounts(before).into_iter().filter(|mount| there.iter().all(|other| other.target != mount.target));
+        let there =
+            self.see(|world| world.container.containers.get(name).map(mounts)).unwrap_or_default();
+        let missing = mounts(before)
+            .into_iter()
+            .filter(|mount| there.iter().all(|other| other.target != mount.target));
         let mounting = missing.map(|mount| {
             let kind = mount.fstype.trim_start_matches("fuse.");
             ["lxc-attach", "-n", name, "--", "mount", "-t", kind, &mount.source, &mount.target]
@@ -149,7 +172,8 @@ impl Keeper {
                 .to_vec()
         });
         for words in mounting {
-            let recipe = Recipe { machine: machines::HOME_MACHINE.into(), folder: "/".into(), words };
+            let recipe =
+                Recipe { machine: machines::HOME_MACHINE.into(), folder: "/".into(), words };
             self.follow(&format!("container:{name}"), &recipe).await?;
         }
         Ok(())

@@ -8,7 +8,11 @@ use crate::world::reporter::Answer;
 const LOOK: Duration = Duration::from_millis(20);
 
 /// What `who` answers; at once a refusal while it is stopped.
-pub(super) async fn unless_stopped(who: &str, pid: i32, answer: impl Future<Output = Answer>) -> Answer {
+pub(super) async fn unless_stopped(
+    who: &str,
+    pid: i32,
+    answer: impl Future<Output = Answer>,
+) -> Answer {
     tokio::select! {
         biased;
         answer = answer => answer,
@@ -23,7 +27,8 @@ pub(super) fn is_paused(who: &str) -> String {
 
 /// Returns when a process is stopped (proc_pid_stat(5): the state behind the name is `T`), by whomever.
 async fn stopped(pid: i32) {
-    let is_stopped = |stat: String| stat.rsplit(')').next().is_some_and(|rest| rest.starts_with(" T"));
+    let is_stopped =
+        |stat: String| stat.rsplit(')').next().is_some_and(|rest| rest.starts_with(" T"));
     while !std::fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(is_stopped) {
         tokio::time::sleep(LOOK).await;
     }

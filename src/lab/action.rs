@@ -47,7 +47,9 @@ impl Line {
     fn parse<E: de::Error>(line: &str) -> Result<Self, E> {
         // A hole stands for one word or number, so any number will do for looking at the grammar.
         let sample = super::text::fill(line, &|_| Some("1".into()));
-        sample.parse::<Command>().map_err(|e| E::custom(format!("`{line}` is not a command: {e}")))?;
+        sample
+            .parse::<Command>()
+            .map_err(|e| E::custom(format!("`{line}` is not a command: {e}")))?;
         Ok(Self(line.into()))
     }
 }
@@ -85,7 +87,9 @@ impl<'de> de::Visitor<'de> for ActionVisitor {
     type Value = Action;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("an action: a command line, `calm`, `still`, or a map with wait, meanwhile or shell")
+        f.write_str(
+            "an action: a command line, `calm`, `still`, or a map with wait, meanwhile or shell",
+        )
     }
 
     fn visit_str<E: de::Error>(self, line: &str) -> Result<Action, E> {
@@ -100,7 +104,9 @@ impl<'de> de::Visitor<'de> for ActionVisitor {
         const KEYS: &[&str] = &["wait", "meanwhile", "shell"];
         let key = map.next_key::<String>()?.unwrap_or_default();
         let action = match key.as_str() {
-            "wait" => map.next_value::<Wait>().map(|Wait(check, within)| Action::Wait(check, within))?,
+            "wait" => {
+                map.next_value::<Wait>().map(|Wait(check, within)| Action::Wait(check, within))?
+            }
             "meanwhile" => Action::Meanwhile(map.next_value()?),
             "shell" => Action::Shell(map.next_value()?),
             other => return Err(de::Error::unknown_variant(other, KEYS)),
@@ -118,7 +124,8 @@ struct Wait(Check, Duration);
 impl<'de> Deserialize<'de> for Wait {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         let (check, within) = from.deserialize_map(CheckVisitor { extra: Some("within") })?;
-        let within = within.map_or(Ok(WITHIN), |text| duration(&text)).map_err(de::Error::custom)?;
+        let within =
+            within.map_or(Ok(WITHIN), |text| duration(&text)).map_err(de::Error::custom)?;
         Ok(Self(check, within))
     }
 }
@@ -134,12 +141,18 @@ impl Action {
             Self::Meanwhile(line) => {
                 let command = command(context, &line.0)?;
                 let stage = context.stage.clone();
-                let aside = std::thread::Builder::new().name("meanwhile".into()).spawn(move || stage.run(command));
+                let aside = std::thread::Builder::new()
+                    .name("meanwhile".into())
+                    .spawn(move || stage.run(command));
                 aside.map(drop).map_err(|e| format!("`{}`: {e}", line.0))
             }
             Self::Shell(line) => match context.now().shell(line)? {
                 shelled if shelled.status == 0 => Ok(()),
-                shelled => Err(format!("`{line}` ended with {}: {}", shelled.status, shelled.output.trim())),
+                shelled => Err(format!(
+                    "`{line}` ended with {}: {}",
+                    shelled.status,
+                    shelled.output.trim()
+                )),
             },
         }
     }
@@ -167,7 +180,9 @@ fn command(context: &Context, line: &str) -> Result<Command, String> {
     loop {
         let context = context.now();
         match context.command(line) {
-            Err(_) if Instant::now() < deadline && context.stage.changed(context.world.seq, deadline) => {}
+            Err(_)
+                if Instant::now() < deadline
+                    && context.stage.changed(context.world.seq, deadline) => {}
             command => return command.map_err(|why| format!("`{line}`: {why}")),
         }
     }
@@ -205,7 +220,9 @@ pub fn wait(context: &Context, check: &Check, within: Duration) -> Result<(), St
             let (name, saw) = (check.kind.name(), super::text::plain_words(&result.saw));
             return Err(format!("waited {} s for `{name}`. {saw}", within.as_secs()));
         }
-        context.stage.changed(context.world.seq, deadline.min(Instant::now() + Duration::from_millis(200)));
+        context
+            .stage
+            .changed(context.world.seq, deadline.min(Instant::now() + Duration::from_millis(200)));
     }
 }
 
@@ -216,7 +233,9 @@ const CALM: Duration = Duration::from_secs(90);
 fn calm(context: &Context) -> Result<(), String> {
     let world = context.stage.world();
     let speed = world.speed;
-    for command in std::iter::once(Command::Speed(1.0)).chain((!is_new(&world)).then_some(Command::Renew)) {
+    for command in
+        std::iter::once(Command::Speed(1.0)).chain((!is_new(&world)).then_some(Command::Renew))
+    {
         order(context, command)?;
     }
     all_follow(context)?;
@@ -242,7 +261,8 @@ fn all_follow(context: &Context) -> Result<(), String> {
 
 /// Whether the nodes have just begun.
 fn is_new(world: &World) -> bool {
-    let is_new = |(name, node): (&Name, &Node)| world.runs(name) && node.term <= 1 && node.last() <= 1;
+    let is_new =
+        |(name, node): (&Name, &Node)| world.runs(name) && node.term <= 1 && node.last() <= 1;
     world.raft.nodes.iter().all(is_new) && world.links.rules.is_empty() && !world.frozen
 }
 
@@ -260,7 +280,8 @@ fn still(context: &Context) -> Result<(), String> {
         }
         tried.insert(next.id.clone());
         let which = Which::Id(next.id.clone());
-        let alive = world.processes.get(&next.to).is_some_and(crate::world::world_state::Process::is_alive);
+        let alive =
+            world.processes.get(&next.to).is_some_and(crate::world::world_state::Process::is_alive);
         // One that arrived in the same moment is gone as well.
         let _ = context.ask(if alive { Command::Deliver(which) } else { Command::Drop(which) });
     }
@@ -269,14 +290,19 @@ fn still(context: &Context) -> Result<(), String> {
 /// Whether every node is up, all follow one leader in its term, and all have its log, committed.
 pub fn is_calm(world: &World) -> bool {
     let scene = Scene { now: world, start: world };
-    let Some(leader) = scene.find("leader").ok().and_then(|name| world.raft.nodes.get(&name)) else { return false };
+    let Some(leader) = scene.find("leader").ok().and_then(|name| world.raft.nodes.get(&name))
+    else {
+        return false;
+    };
     let same = |name: &Name, node: &Node| {
-        let leads_or_follows = node.leader == leader.leader || node.leader.is_none() && std::ptr::eq(node, leader);
+        let leads_or_follows =
+            node.leader == leader.leader || node.leader.is_none() && std::ptr::eq(node, leader);
         world.runs(name) && node.term == leader.term && leads_or_follows
     };
     let caught_up = |node: &Node| {
         let end = (node.last(), node.last_term(), node.commit);
-        end == (leader.last(), leader.last_term(), leader.last()) && leader.last_term() == leader.term
+        end == (leader.last(), leader.last_term(), leader.last())
+            && leader.last_term() == leader.term
     };
     world.raft.nodes.iter().all(|(name, node)| same(name, node) && caught_up(node))
 }

@@ -144,9 +144,13 @@ impl Course {
 impl Step {
     /// Whether its setup, or what one types in it, has this verb.
     pub fn does(&self, verb: &str) -> bool {
-        let setup =
-            self.setup.iter().filter_map(|action| if let Action::Run(line) = action { Some(&line.0) } else { None });
-        setup.chain(self.lines.iter().map(|one| &one.line)).any(|line| line.split(' ').any(|word| word == verb))
+        let setup = self
+            .setup
+            .iter()
+            .filter_map(|action| if let Action::Run(line) = action { Some(&line.0) } else { None });
+        setup
+            .chain(self.lines.iter().map(|one| &one.line))
+            .any(|line| line.split(' ').any(|word| word == verb))
     }
 
     /// The questions to answer: none of who is shown how.
@@ -160,11 +164,13 @@ impl Step {
         let mistyped = self.mistyped(context);
         // What came of a word that is another says more than the word.
         let all = !at_once || mistyped.is_some();
-        let made = self.mistakes.iter().filter(|mistake| mistake.at_once || all).find_map(|mistake| {
-            let result = Some(mistake.when.evaluate(context)).filter(|result| result.passed)?;
-            let args = result.saw.args.into_iter().map(|(name, value)| (format!("saw:{name}"), value));
-            Some(Message { key: mistake.say.clone(), args: args.collect() })
-        });
+        let made =
+            self.mistakes.iter().filter(|mistake| mistake.at_once || all).find_map(|mistake| {
+                let result = Some(mistake.when.evaluate(context)).filter(|result| result.passed)?;
+                let args =
+                    result.saw.args.into_iter().map(|(name, value)| (format!("saw:{name}"), value));
+                Some(Message { key: mistake.say.clone(), args: args.collect() })
+            });
         made.or_else(|| self.strays(context, at_once).next())
     }
 
@@ -180,28 +186,46 @@ impl Step {
     /// volume that was stopped or removed, or a brick. Raft goes on without one of its nodes.
     pub fn halted(&self, context: &Context) -> Option<Message> {
         let (then, now) = (&context.start, &context.world);
-        let is_paused =
-            |world: &World, name: &str| world.processes.get(name).is_some_and(|one| one.state == Life::Paused);
+        let is_paused = |world: &World, name: &str| {
+            world.processes.get(name).is_some_and(|one| one.state == Life::Paused)
+        };
         let serves = |name: &&Name| !now.raft.nodes.contains_key(*name);
-        let paused = now.processes.keys().filter(serves).find(|name| is_paused(now, name) && !is_paused(then, name));
+        let paused = now
+            .processes
+            .keys()
+            .filter(serves)
+            .find(|name| is_paused(now, name) && !is_paused(then, name));
         if let Some(name) = paused.filter(|_| !self.does("pause")) {
             return Some(Message::new("process.halted").with("who", name));
         }
-        let volumes = then.volume.volumes.keys().filter_map(|name| match now.volume.volumes.get(name) {
-            None => Some(("process.removed", name)),
-            Some(volume) => (volume.status == Status::Stopped).then_some(("process.stopped", name)),
-        });
+        let volumes =
+            then.volume.volumes.keys().filter_map(|name| match now.volume.volumes.get(name) {
+                None => Some(("process.removed", name)),
+                Some(volume) => {
+                    (volume.status == Status::Stopped).then_some(("process.stopped", name))
+                }
+            });
         // The first that lies on a brick is its own folder.
-        let bare =
-            now.volume.files.iter().filter(|(name, files)| files.list.is_empty() && now.volume.of(name).is_some());
-        if let Some((key, who)) = volumes.chain(bare.map(|(name, _)| ("process.removed", name))).next() {
+        let bare = now
+            .volume
+            .files
+            .iter()
+            .filter(|(name, files)| files.list.is_empty() && now.volume.of(name).is_some());
+        if let Some((key, who)) =
+            volumes.chain(bare.map(|(name, _)| ("process.removed", name))).next()
+        {
             return Some(Message::new(key).with("who", who));
         }
         // What a setup cuts or holds, it may have mended.
-        let types = |verb: &str| self.lines.iter().any(|one| one.line.split(' ').any(|word| word == verb));
+        let types =
+            |verb: &str| self.lines.iter().any(|one| one.line.split(' ').any(|word| word == verb));
         let mut rules = now.links.rules.iter().filter(|_| then.links.rules.is_empty());
         let stray = rules.find_map(|(_, _, rule)| {
-            let kinds = [(rule.cut, "cut", "cut"), (rule.held, "hold", "held"), (rule.loss > 0, "drop", "lossy")];
+            let kinds = [
+                (rule.cut, "cut", "cut"),
+                (rule.held, "hold", "held"),
+                (rule.loss > 0, "drop", "lossy"),
+            ];
             kinds.into_iter().find(|(is, verb, _)| *is && !types(verb)).map(|(.., kind)| kind)
         });
         stray.map(|rule| Message::new("link.halted").with("rule", rule))
@@ -212,8 +236,11 @@ impl Step {
         let last = context.events.iter().rfind(|event| event.what.is_act())?;
         let What::Typed { line, status, .. } = &last.what else { return None };
         // Nor is what the step's own texts advise a slip.
-        let advises = |text: &Text| context.at_start(text.get(Lang::En)).contains(&format!("`{line}`"));
-        if self.lines.iter().any(|one| context.at_start(&one.line) == *line) || self.says.values().any(advises) {
+        let advises =
+            |text: &Text| context.at_start(text.get(Lang::En)).contains(&format!("`{line}`"));
+        if self.lines.iter().any(|one| context.at_start(&one.line) == *line)
+            || self.says.values().any(advises)
+        {
             return None;
         }
         let slip = |(at, one): (usize, &ToType)| Some((at, one.slip(line, *status == 0, context)?));
@@ -226,8 +253,12 @@ impl Step {
 
     /// Whether the mistake that was told still stands, and none that weighs more.
     pub fn still_stands(&self, told: &Message, context: &Context) -> bool {
-        self.mistakes.iter().any(|mistake| mistake.say == told.key && mistake.when.evaluate(context).passed)
-            || [true, false].iter().any(|at_once| self.strays(context, *at_once).next().as_ref() == Some(told))
+        self.mistakes
+            .iter()
+            .any(|mistake| mistake.say == told.key && mistake.when.evaluate(context).passed)
+            || [true, false]
+                .iter()
+                .any(|at_once| self.strays(context, *at_once).next().as_ref() == Some(told))
     }
 
     /// What ran when the step began and does not now, of a kind of which the step ends none: a union, a container, a brick, a node. Told
@@ -235,8 +266,11 @@ impl Step {
     /// without it.
     fn has_ended(&self, context: &Context, at_once: bool) -> Option<Message> {
         let lines: Vec<_> = self.lines.iter().map(|line| context.at_start(&line.line)).collect();
-        let killed: Vec<_> =
-            lines.iter().filter_map(|line| line.strip_prefix("lab kill ")).flat_map(str::split_whitespace).collect();
+        let killed: Vec<_> = lines
+            .iter()
+            .filter_map(|line| line.strip_prefix("lab kill "))
+            .flat_map(str::split_whitespace)
+            .collect();
         let (then, now) = (&context.start.processes, &context.world.processes);
         let role = |name: &str| then.get(name).map(|process| &process.role);
         // Alive, and not up.
@@ -244,18 +278,24 @@ impl Step {
         let nodes = &context.world.raft.nodes;
         let few = 2 * nodes.keys().filter(|node| context.world.runs(node)).count() <= nodes.len();
         let (gone, one) = then.iter().rfind(|(name, one)| {
-            let is_meant = killed.iter().any(|it| *it == one.machine || role(it) == Some(&one.role));
+            let is_meant =
+                killed.iter().any(|it| *it == one.machine || role(it) == Some(&one.role));
             // A brick is named by its volume.
-            let named = context.world.volume.of(name).unwrap_or(name.trim_start_matches("container:"));
-            let is_named = || lines.iter().any(|line| line.split([' ', ',', ';']).any(|word| word == named));
+            let named =
+                context.world.volume.of(name).unwrap_or(name.trim_start_matches("container:"));
+            let is_named =
+                || lines.iter().any(|line| line.split([' ', ',', ';']).any(|word| word == named));
             one.is_alive()
                 && !(is_meant || is_paused(name) && self.does("pause"))
-                && (!at_once || is_named() || few && nodes.contains_key(*name) || one.role == "mount")
+                && (!at_once
+                    || is_named()
+                    || few && nodes.contains_key(*name)
+                    || one.role == "mount")
                 && !context.world.is_up(name)
         })?;
         // In frozen time nobody is elected in its place.
-        let led =
-            context.start.frozen && context.start.raft.nodes.get(gone).is_some_and(|node| node.role == Role::Leader);
+        let led = context.start.frozen
+            && context.start.raft.nodes.get(gone).is_some_and(|node| node.role == Role::Leader);
         let key = match one.role.as_str() {
             _ if led && !is_paused(gone) => "process.gone",
             _ if is_paused(gone) => "process.halted",
@@ -306,11 +346,17 @@ impl Lab {
     /// A message in words: the step's own text with that key, or else the check kinds'. A key may be a row of keys
     /// divided by `|`; the first that has a text counts. What has no text shows its key.
     pub fn say(&self, step: &Step, message: &Message, lang: Lang) -> String {
-        let text = message.key.split('|').find_map(|key| step.says.get(key).or_else(|| self.words.get(key)));
+        let text = message
+            .key
+            .split('|')
+            .find_map(|key| step.says.get(key).or_else(|| self.words.get(key)));
         let text = text.map_or(message.key.as_str(), |text| text.get(lang));
         // What something is has a word too: `down`.
-        let word =
-            |value: &String| self.words.get(&format!("is.{value}")).map_or(value.clone(), |text| text.get(lang).into());
+        let word = |value: &String| {
+            self.words
+                .get(&format!("is.{value}"))
+                .map_or(value.clone(), |text| text.get(lang).into())
+        };
         let is = |name: &str| ["state", "rule", "wanted", "how"].contains(&name);
         super::text::fill(text, &|name| {
             message.args.get(name).map(|value| if is(name) { word(value) } else { value.clone() })
@@ -331,7 +377,13 @@ mod tests {
         assert_eq!((course.labs.is_empty(), &course.broken[..]), (false, &[][..]));
         for lab in &course.labs {
             for lang in Lang::ALL {
-                assert_eq!(missing_texts(lab, lang), Vec::<String>::new(), "{} in {}", lab.id, lang.tag());
+                assert_eq!(
+                    missing_texts(lab, lang),
+                    Vec::<String>::new(),
+                    "{} in {}",
+                    lab.id,
+                    lang.tag()
+                );
             }
         }
     }

@@ -42,9 +42,23 @@ pub struct Page {
 
 impl Page {
     /// The step that was passed, with what `context` saw and `heard`.
-    pub fn of(context: &Context, heard: Heard, lab: &Lab, step: &Step, record: StepRecord, seed: u64) -> Self {
+    pub fn of(
+        context: &Context,
+        heard: Heard,
+        lab: &Lab,
+        step: &Step,
+        record: StepRecord,
+        seed: u64,
+    ) -> Self {
         let evidence = Evidence::of(context, heard, lab, step, &record, seed);
-        Self { lab: lab.id.clone(), step: step.id.clone(), edition: lab.edition.clone(), seed, record, evidence }
+        Self {
+            lab: lab.id.clone(),
+            step: step.id.clone(),
+            edition: lab.edition.clone(),
+            seed,
+            record,
+            evidence,
+        }
     }
 }
 
@@ -78,11 +92,21 @@ fn known<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Arc<Event>>, D::Error
 
 impl Evidence {
     /// What `context` saw and `heard` when the step was passed, with the disks as they are after all of it.
-    fn of(context: &Context, heard: Heard, lab: &Lab, step: &Step, record: &StepRecord, seed: u64) -> Self {
+    fn of(
+        context: &Context,
+        heard: Heard,
+        lab: &Lab,
+        step: &Step,
+        record: &StepRecord,
+        seed: u64,
+    ) -> Self {
         let start = Arc::new(bare(&context.start));
         read_disks(&context.stage, lab);
-        let told = |event: &Arc<Event>| event.seq <= context.world.seq || matches!(event.what, What::Disk(_));
-        let events = context.stage.events_since(context.start.seq).into_iter().filter(told).collect();
+        let told = |event: &Arc<Event>| {
+            event.seq <= context.world.seq || matches!(event.what, What::Disk(_))
+        };
+        let events =
+            context.stage.events_since(context.start.seq).into_iter().filter(told).collect();
         let all = Self { start, events, heard };
         let events = all.events.iter().filter(|event| !is_traffic(&event.what)).cloned().collect();
         let short = Self { events, ..all.clone() };
@@ -91,7 +115,13 @@ impl Evidence {
     }
 
     /// What the step's checks find, looking at this alone.
-    pub fn judge(&self, lab: &Lab, step: &Step, record: &StepRecord, seed: u64) -> Vec<CheckResult> {
+    pub fn judge(
+        &self,
+        lab: &Lab,
+        step: &Step,
+        record: &StepRecord,
+        seed: u64,
+    ) -> Vec<CheckResult> {
         let context = self.context(lab, step, record, seed);
         step.checks.iter().map(|check| check.evaluate(&context)).collect()
     }
@@ -111,7 +141,11 @@ impl Evidence {
             events: self.events.clone(),
             vars: vars::pick(&lab.vars, &lab.id, seed),
             questions: step.asked(record.state),
-            answers: record.answers.iter().map(|(question, a)| (question.clone(), a.choice.clone())).collect(),
+            answers: record
+                .answers
+                .iter()
+                .map(|(question, a)| (question.clone(), a.choice.clone()))
+                .collect(),
             truths: record.truths.clone(),
             ..Context::begin(Arc::new(past))
         }
@@ -141,8 +175,12 @@ fn bare(world: &World) -> World {
 
 /// What happened in the step, each event once and as `seen` would ask for it; for an author.
 pub(super) fn happened(context: &Context) -> String {
-    let told = context.events.iter().filter(|event| !is_traffic(&event.what) && !matches!(event.what, What::Disk(_)));
-    let mut lines: Vec<_> = told.filter_map(|event| serde_json::to_string(&event.what).ok()).collect();
+    let told = context
+        .events
+        .iter()
+        .filter(|event| !is_traffic(&event.what) && !matches!(event.what, What::Disk(_)));
+    let mut lines: Vec<_> =
+        told.filter_map(|event| serde_json::to_string(&event.what).ok()).collect();
     lines.dedup();
     let last = lines.len().saturating_sub(12);
     if lines.is_empty() { "nothing".into() } else { format!("\n  {}", lines[last..].join("\n  ")) }
@@ -181,7 +219,11 @@ impl Stage for Witness {
     fn run(&self, command: Command) -> Result<Value, String> {
         let text = command.to_string();
         let answer = self.stage.run(command);
-        self.heard.lock().unwrap_or_else(PoisonError::into_inner).commands.insert(text, answer.clone());
+        self.heard
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .commands
+            .insert(text, answer.clone());
         answer
     }
 
@@ -203,7 +245,11 @@ impl Stage for Witness {
 
     fn shell(&self, line: &str, limit: Duration) -> Result<Shelled, String> {
         let answer = self.stage.shell(line, limit);
-        self.heard.lock().unwrap_or_else(PoisonError::into_inner).lines.insert(line.into(), answer.clone());
+        self.heard
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .lines
+            .insert(line.into(), answer.clone());
         answer
     }
 
@@ -223,7 +269,11 @@ const NOT_ASKED: &str = "nobody asked this at the time";
 
 impl Stage for Past {
     fn run(&self, command: Command) -> Result<Value, String> {
-        self.heard.commands.get(&command.to_string()).cloned().unwrap_or_else(|| Err(NOT_ASKED.into()))
+        self.heard
+            .commands
+            .get(&command.to_string())
+            .cloned()
+            .unwrap_or_else(|| Err(NOT_ASKED.into()))
     }
 
     fn world(&self) -> Arc<World> {
@@ -256,7 +306,14 @@ mod tests {
     /// Homework that was done with another version counts: what is not known any more is left out.
     #[test]
     fn an_event_of_another_version_is_left_out() {
-        let known = Event { seq: 2, id: "n1#2".into(), at: 0, who: "n1".into(), cause: None, what: What::Closed };
+        let known = Event {
+            seq: 2,
+            id: "n1#2".into(),
+            at: 0,
+            who: "n1".into(),
+            cause: None,
+            what: What::Closed,
+        };
         let mut kept = serde_json::to_value(Evidence::default()).unwrap();
         let bygone = serde_json::json!({ "seq": 1, "id": "n1#1", "at": 0, "who": "n1", "what": { "bygone": {} } });
         kept["events"] = serde_json::json!([bygone, known]);

@@ -73,7 +73,8 @@ impl Fake {
 impl Inside {
     fn happen(&mut self, who: &str, what: What) {
         let seq = self.world.seq + 1;
-        let event = Event { seq, id: format!("{who}#{seq}"), who: who.into(), at: seq, cause: None, what };
+        let event =
+            Event { seq, id: format!("{who}#{seq}"), who: who.into(), at: seq, cause: None, what };
         self.world.apply(&event);
         self.events.push(Arc::new(event));
     }
@@ -98,13 +99,18 @@ impl Stage for Fake {
 
     fn recall(&self, seq: u64) -> Option<Arc<World>> {
         let mut world = World::default();
-        self.inside().events.iter().filter(|event| event.seq <= seq).for_each(|event| world.apply(event));
+        self.inside()
+            .events
+            .iter()
+            .filter(|event| event.seq <= seq)
+            .for_each(|event| world.apply(event));
         (world.seq == seq).then(|| Arc::new(world))
     }
 
     fn changed(&self, seq: u64, deadline: Instant) -> bool {
         let left = deadline.saturating_duration_since(Instant::now());
-        let wait = self.news.wait_timeout_while(self.inside(), left, |inside| inside.world.seq <= seq);
+        let wait =
+            self.news.wait_timeout_while(self.inside(), left, |inside| inside.world.seq <= seq);
         wait.unwrap_or_else(PoisonError::into_inner).0.world.seq > seq
     }
 

@@ -58,7 +58,9 @@ impl Live {
         let there = live.seen.wait(Instant::now() + HELLO, |inside| inside.there || inside.gone);
         match there && !live.seen.inside().gone {
             true => Ok(live),
-            false => Err(io::Error::new(io::ErrorKind::TimedOut, "the keeper does not show its world")),
+            false => {
+                Err(io::Error::new(io::ErrorKind::TimedOut, "the keeper does not show its world"))
+            }
         }
     }
 
@@ -91,7 +93,8 @@ impl Seen {
     /// Waits until it is so or the keeper is gone, at most until `deadline`. Whether it is so.
     fn wait(&self, deadline: Instant, so: impl Fn(&Inside) -> bool) -> bool {
         let left = deadline.saturating_duration_since(Instant::now());
-        let wait = self.news.wait_timeout_while(self.inside(), left, |inside| !so(inside) && !inside.gone);
+        let wait =
+            self.news.wait_timeout_while(self.inside(), left, |inside| !so(inside) && !inside.gone);
         so(&wait.unwrap_or_else(PoisonError::into_inner).0)
     }
 }
@@ -158,7 +161,8 @@ fn shell(inside: &[OsString], line: &str, limit: Duration) -> Result<Shelled, St
     let failed = |e: io::Error| format!("`{line}` cannot be run: {e}");
     let (mut output, theirs) = io::pipe().map_err(failed)?;
     let unseen = format!("{UNSEEN}=1");
-    let mut words = inside.iter().cloned().chain(["env", &unseen, "sh", "-c", line].map(OsString::from));
+    let mut words =
+        inside.iter().cloned().chain(["env", &unseen, "sh", "-c", line].map(OsString::from));
     let mut process = Process::new(words.next().unwrap_or_default());
     process.args(words).stdin(Stdio::null()).process_group(0);
     process.stdout(theirs.try_clone().map_err(failed)?).stderr(theirs);
@@ -180,7 +184,10 @@ fn shell(inside: &[OsString], line: &str, limit: Duration) -> Result<Shelled, St
         return Err(format!("`{line}` took longer than {} s", limit.as_secs()));
     };
     let status = child.wait().map_err(failed)?;
-    Ok(Shelled { output, status: status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or(0)) })
+    Ok(Shelled {
+        output,
+        status: status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or(0)),
+    })
 }
 
 #[cfg(test)]

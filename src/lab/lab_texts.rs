@@ -55,7 +55,11 @@ pub fn translate(lab: &mut Lab, lang: Lang, texts: TextsFile) -> Result<(), Odd>
     for (id, texts) in texts.steps {
         let known: Vec<_> = lab.steps.iter().map(|step| step.id.clone()).collect();
         let Some(step) = lab.steps.iter_mut().find(|step| step.id == id) else {
-            return Err(Odd::new("", &id, format!("there is no step `{id}`, expected one of: {}", known.join(", "))));
+            return Err(Odd::new(
+                "",
+                &id,
+                format!("there is no step `{id}`, expected one of: {}", known.join(", ")),
+            ));
         };
         step.title.set(lang, &texts.title);
         step.goal.set(lang, &texts.goal);
@@ -63,19 +67,29 @@ pub fn translate(lab: &mut Lab, lang: Lang, texts: TextsFile) -> Result<(), Odd>
         // What one finds out oneself needs none.
         let commands = step.lines.iter().filter(|line| !line.exercise).count();
         if !(commands..=step.lines.len()).contains(&texts.lines.len()) {
-            let what = format!("step `{id}` has {} texts under `do` for {commands} commands", texts.lines.len());
+            let what = format!(
+                "step `{id}` has {} texts under `do` for {commands} commands",
+                texts.lines.len()
+            );
             return Err(Odd::new("", &id, what));
         }
         step.lines.iter_mut().zip(&texts.lines).for_each(|(line, text)| line.about.set(lang, text));
         step.hints.resize(step.hints.len().max(texts.hints.len()), Text::default());
         step.hints.iter_mut().zip(&texts.hints).for_each(|(hint, text)| hint.set(lang, text));
-        texts.says.iter().for_each(|(key, text)| step.says.entry(key.clone()).or_default().set(lang, text));
+        texts
+            .says
+            .iter()
+            .for_each(|(key, text)| step.says.entry(key.clone()).or_default().set(lang, text));
         translate_questions(step, lang, texts.predict)?;
     }
     Ok(())
 }
 
-fn translate_questions(step: &mut Step, lang: Lang, mut texts: BTreeMap<String, QuestionTexts>) -> Result<(), Odd> {
+fn translate_questions(
+    step: &mut Step,
+    lang: Lang,
+    mut texts: BTreeMap<String, QuestionTexts>,
+) -> Result<(), Odd> {
     for question in Arc::make_mut(&mut step.predict) {
         let Some(mut text) = texts.remove(&question.id) else { continue };
         question.ask.set(lang, &text.ask);
@@ -89,7 +103,11 @@ fn translate_questions(step: &mut Step, lang: Lang, mut texts: BTreeMap<String, 
             }
         }
         if let Some(odd) = text.options.keys().next() {
-            return Err(Odd::new("", odd, format!("question `{}` has no choice `{odd}`", question.id)));
+            return Err(Odd::new(
+                "",
+                odd,
+                format!("question `{}` has no choice `{odd}`", question.id),
+            ));
         }
     }
     match texts.keys().next() {

@@ -71,7 +71,11 @@ impl Source {
         labs.retain(|lab| self.read(&format!("{lab}/lab.yaml")).is_ok());
         labs.sort();
         if labs.is_empty() {
-            let what = if self.has("lab.yaml") { "this is a lab: name the folder above it" } else { NO_LAB };
+            let what = if self.has("lab.yaml") {
+                "this is a lab: name the folder above it"
+            } else {
+                NO_LAB
+            };
             return Err(self.bad("", what.into()));
         }
         Ok(labs)
@@ -103,7 +107,9 @@ impl Source {
                 let text = dir.get_file(path).and_then(include_dir::File::contents_utf8);
                 text.map(str::to_owned).ok_or_else(|| bad("the file is missing".into()))
             }
-            Self::Folder(folder) => std::fs::read_to_string(folder.join(path)).map_err(|e| bad(e.to_string())),
+            Self::Folder(folder) => {
+                std::fs::read_to_string(folder.join(path)).map_err(|e| bad(e.to_string()))
+            }
         }
     }
 
@@ -120,7 +126,8 @@ impl Source {
         }
         // What the parser stumbles over may have hidden a field from who reads along with it.
         let unreadable = || serde_yaml::from_str::<serde_yaml::Value>(&origin.text).err();
-        let value = serde_yaml::from_str(&origin.text).map_err(|e| origin.bad_yaml(&unreadable().unwrap_or(e)))?;
+        let value = serde_yaml::from_str(&origin.text)
+            .map_err(|e| origin.bad_yaml(&unreadable().unwrap_or(e)))?;
         Ok((value, origin))
     }
 }
@@ -164,10 +171,18 @@ impl Origin {
         let line = self.text.lines().nth(at.0.saturating_sub(1)).unwrap_or_default();
         let before: String = line.chars().take(at.1.saturating_sub(1)).collect();
         let cure = match begun {
-            Some("simple key") => "; a key ends with a colon and a blank, and a line of a text stands further in",
+            Some("simple key") => {
+                "; a key ends with a colon and a blank, and a line of a text stands further in"
+            }
             None if !rest.contains(", while ") && !what.ends_with("in this context") => "",
-            None if line.trim_start_matches(' ').starts_with('\t') => "; blanks indent a line, and no tab",
-            None if before.trim_start_matches([' ', '-']).chars().all(|c| c.is_alphanumeric() || c == '_') => {
+            None if line.trim_start_matches(' ').starts_with('\t') => {
+                "; blanks indent a line, and no tab"
+            }
+            None if before
+                .trim_start_matches([' ', '-'])
+                .chars()
+                .all(|c| c.is_alphanumeric() || c == '_') =>
+            {
                 "; this line is not indented as the ones beside it"
             }
             None if before.ends_with('\'') => "; an apostrophe between two others is written twice",
@@ -181,7 +196,13 @@ impl Origin {
     fn told(&self, (line, column): (usize, usize), what: &str) -> Bad {
         let meant = what.split_once(", expected ").and_then(|(said, names)| {
             let word = said.rsplit('`').nth(1)?.trim_matches(['{', '}']);
-            near(word, names.trim_start_matches("one of").split(|c| " ,`()".contains(c)).filter(|name| name.len() > 2))
+            near(
+                word,
+                names
+                    .trim_start_matches("one of")
+                    .split(|c| " ,`()".contains(c))
+                    .filter(|name| name.len() > 2),
+            )
         });
         let meant = meant.map_or(String::new(), |name| format!("; did you mean `{name}`?"));
         Bad { file: self.file.clone(), line, column, what: format!("{what}{meant}") }
@@ -190,17 +211,22 @@ impl Origin {
     /// An odd word at the line where it stands, as a whole value, after the line that names its step.
     fn bad(&self, Odd { step, word: text, what }: Odd) -> Bad {
         let lines = || self.text.lines().enumerate();
-        let names_step = |line: &str| line.trim_start().trim_start_matches("- ") == format!("id: {step}");
+        let names_step =
+            |line: &str| line.trim_start().trim_start_matches("- ") == format!("id: {step}");
         let start = lines().find(|(_, line)| names_step(line)).map_or(0, |(i, _)| i);
         let word = |line: &str| {
             line.match_indices(&text).map(|(i, _)| i).find(|i| {
                 let end = line[i + text.len()..].chars().next();
                 let begin = line[..*i].chars().next_back();
-                let joined = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || c == '-' || c == '_');
+                let joined = |c: Option<char>| {
+                    c.is_some_and(|c| c.is_alphanumeric() || c == '-' || c == '_')
+                };
                 !joined(begin) && !joined(end)
             })
         };
-        let at = lines().skip(start).find_map(|(i, line)| Some((i + 1, line[..word(line)?].chars().count() + 1)));
+        let at = lines()
+            .skip(start)
+            .find_map(|(i, line)| Some((i + 1, line[..word(line)?].chars().count() + 1)));
         self.told(at.unwrap_or((start + 1, 1)), &what)
     }
 }
@@ -258,14 +284,19 @@ impl Course {
 
     /// The labs of the folder that `TERRARIUM_LABS` names, or else the built-in ones.
     pub fn of_environment() -> Result<Self, Bad> {
-        std::env::var_os("TERRARIUM_LABS")
-            .map_or_else(|| Ok(Self::built_in()), |folder| Self::from_folder(&PathBuf::from(folder)))
+        std::env::var_os("TERRARIUM_LABS").map_or_else(
+            || Ok(Self::built_in()),
+            |folder| Self::from_folder(&PathBuf::from(folder)),
+        )
     }
 
     /// The same, or the labs of `folder`, as their author wants them read: a word that stands for nothing is found.
     pub fn lint(folder: Option<&Path>) -> Result<Self, Bad> {
         let named = || std::env::var_os("TERRARIUM_LABS").map(PathBuf::from);
-        let source = folder.map(Path::to_path_buf).or_else(named).map_or(Source::BuiltIn(&BUILT_IN), Source::Folder);
+        let source = folder
+            .map(Path::to_path_buf)
+            .or_else(named)
+            .map_or(Source::BuiltIn(&BUILT_IN), Source::Folder);
         Self::read(&source, lint)
     }
 
@@ -318,7 +349,11 @@ pub type Reader = fn(&Source, &str, &Arc<BTreeMap<String, Text>>) -> Result<Lab,
 pub fn lab(source: &Source, id: &str, words: &Arc<BTreeMap<String, Text>>) -> Result<Lab, Bad> {
     let (written, origin) = source.yaml::<LabFile>(&format!("{id}/lab.yaml"))?;
     if written.schema != 1 {
-        return Err(origin.bad(Odd::new("", "schema", format!("schema {} is not known, expected 1", written.schema))));
+        return Err(origin.bad(Odd::new(
+            "",
+            "schema",
+            format!("schema {} is not known, expected 1", written.schema),
+        )));
     }
     if written.world.nodes > NODES {
         let what = format!("a world has {NODES} nodes at most");
@@ -352,9 +387,17 @@ pub fn lab(source: &Source, id: &str, words: &Arc<BTreeMap<String, Text>>) -> Re
 
 fn step(file: StepFile) -> Step {
     // Each question is checked, after all else, for it may come out only by the step's work.
-    let asked = file.predict.iter().map(|q| Check { kind: Kind::Predicted(Predicted(q.id.clone())), named: None });
+    let asked = file
+        .predict
+        .iter()
+        .map(|q| Check { kind: Kind::Predicted(Predicted(q.id.clone())), named: None });
     let asked: Vec<_> = asked.collect();
-    let checks = file.checks.into_iter().filter(|check| !asked.contains(check)).chain(asked.clone()).collect();
+    let checks = file
+        .checks
+        .into_iter()
+        .filter(|check| !asked.contains(check))
+        .chain(asked.clone())
+        .collect();
     let exercise = file.solve.into_iter().map(|line| ToType { exercise: true, ..line });
     Step {
         id: file.id,
@@ -382,16 +425,24 @@ pub fn lint(source: &Source, id: &str, words: &Arc<BTreeMap<String, Text>>) -> R
     let lab = lab(source, id, words)?;
     let own: BTreeSet<&str> = lab.vars.keys().map(String::as_str).collect();
     // A text may also tell what a check saw.
-    let seen = words.values().flat_map(|text| Lang::ALL.into_iter().flat_map(|lang| holes(text.get(lang))));
+    let seen = words
+        .values()
+        .flat_map(|text| Lang::ALL.into_iter().flat_map(|lang| holes(text.get(lang))));
     let all = seen.chain(own.iter().copied()).collect();
     let nodes = lab.stage.nodes;
     let look = |path: String, find: &dyn Fn(&serde_yaml::Value) -> Option<Odd>| {
         let (file, origin) = source.yaml(&path)?;
         find(&file).map_or(Ok(()), |odd| Err(origin.bad(odd)))
     };
-    for path in Lang::ALL.map(|lang| format!("{id}/{}.yaml", lang.tag())).into_iter().filter(|path| source.has(path)) {
+    for path in Lang::ALL
+        .map(|lang| format!("{id}/{}.yaml", lang.tag()))
+        .into_iter()
+        .filter(|path| source.has(path))
+    {
         look(path, &|file| odd_hole(file, &all, nodes))?;
     }
-    look(format!("{id}/lab.yaml"), &|file| odd_hole(file, &own, nodes).or_else(|| odd_name(file, nodes)))?;
+    look(format!("{id}/lab.yaml"), &|file| {
+        odd_hole(file, &own, nodes).or_else(|| odd_name(file, nodes))
+    })?;
     Ok(lab)
 }

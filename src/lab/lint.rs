@@ -23,8 +23,10 @@ const PLACES: &[&str] = &["at", "by", "branches", "has", "lacks"];
 const COMMANDS: &[&str] = &["setup", "make", "meanwhile"];
 const LINES: &[&str] = &["do", "solve", "type", "look", "shell", "run"];
 /// What stands in every world's root and is not empty.
-const FILLED: &[&str] =
-    &["bin", "dev", "etc", "home", "lib", "opt", "proc", "root", "run", "sbin", "sys", "tmp", "usr", "var"];
+const FILLED: &[&str] = &[
+    "bin", "dev", "etc", "home", "lib", "opt", "proc", "root", "run", "sbin", "sys", "tmp", "usr",
+    "var",
+];
 
 /// A word of a file that must not stand there.
 pub struct Odd {
@@ -52,7 +54,9 @@ fn leaves<'a>(above: &'a str, key: &'a str, value: &'a Value) -> Vec<Leaf<'a>> {
     match value {
         Value::String(text) => vec![Leaf { above, key, text }],
         Value::Sequence(items) => items.iter().flat_map(|item| leaves(above, key, item)).collect(),
-        Value::Mapping(map) => map.iter().flat_map(|(name, v)| leaves(key, name.as_str().unwrap_or(""), v)).collect(),
+        Value::Mapping(map) => {
+            map.iter().flat_map(|(name, v)| leaves(key, name.as_str().unwrap_or(""), v)).collect()
+        }
         _ => Vec::new(),
     }
 }
@@ -60,7 +64,8 @@ fn leaves<'a>(above: &'a str, key: &'a str, value: &'a Value) -> Vec<Leaf<'a>> {
 /// The first hole in a file that stands for nothing. `names` may stand in holes.
 pub fn odd_hole(file: &Value, names: &BTreeSet<&str>, nodes: usize) -> Option<Odd> {
     // What a mistake's own condition saw is `{saw:who}`.
-    let stands = |hole: &str| names.contains(hole.trim_start_matches("saw:")) || is_selector(hole, nodes);
+    let stands =
+        |hole: &str| names.contains(hole.trim_start_matches("saw:")) || is_selector(hole, nodes);
     let leaves = leaves("", "", file);
     let hole = leaves.iter().flat_map(|leaf| holes(leaf.text)).find(|hole| !stands(hole))?;
     let names = names.iter().copied().collect::<Vec<_>>().join(", ");
@@ -103,26 +108,43 @@ impl Has {
             }
             key if MACHINES.contains(&key) => (!self.names(text)).then(|| (*text).to_owned()),
             key => {
-                let commands = if COMMANDS.contains(&key) { vec![*text] } else { lab_commands(key, text) };
-                let check = |word: &str| if self.names(word) { Ok(word.into()) } else { Err(word.to_owned()) };
-                commands.iter().find_map(|line| each_machine(line.parse::<Command>().ok()?, &check).err())
+                let commands =
+                    if COMMANDS.contains(&key) { vec![*text] } else { lab_commands(key, text) };
+                let check = |word: &str| {
+                    if self.names(word) { Ok(word.into()) } else { Err(word.to_owned()) }
+                };
+                commands
+                    .iter()
+                    .find_map(|line| each_machine(line.parse::<Command>().ok()?, &check).err())
             }
         }?;
-        let machines = if self.nodes > 0 { format!("{SELECTORS}, n1 to n{}, ", self.nodes) } else { String::new() };
-        let what = format!("this lab has no `{word}`, expected {machines}server1 to server{SERVERS}, or a process");
+        let machines = if self.nodes > 0 {
+            format!("{SELECTORS}, n1 to n{}, ", self.nodes)
+        } else {
+            String::new()
+        };
+        let what = format!(
+            "this lab has no `{word}`, expected {machines}server1 to server{SERVERS}, or a process"
+        );
         Some(Odd::new("", &word, what))
     }
 
     /// Whether the word is a machine or a process, or may become one.
     fn names(&self, word: &str) -> bool {
-        let one_of = |word: &str, kind: &str, most: usize| (1..=most).any(|i| word == format!("{kind}{i}"));
-        if word.contains(['{', '$']) || is_selector(word, self.nodes) || ["*", "keeper", "shell"].contains(&word) {
+        let one_of =
+            |word: &str, kind: &str, most: usize| (1..=most).any(|i| word == format!("{kind}{i}"));
+        if word.contains(['{', '$'])
+            || is_selector(word, self.nodes)
+            || ["*", "keeper", "shell"].contains(&word)
+        {
             return true;
         }
         match word.split_once([':', '/']) {
             None => one_of(word, "n", self.nodes) || one_of(word, "server", SERVERS),
             Some(("mount" | "container", made)) => self.makes(made),
-            Some((server, made)) => one_of(server, "server", SERVERS) && (!made.starts_with('/') || self.makes(made)),
+            Some((server, made)) => {
+                one_of(server, "server", SERVERS) && (!made.starts_with('/') || self.makes(made))
+            }
         }
     }
 
@@ -130,8 +152,10 @@ impl Has {
     fn makes(&self, place: &str) -> bool {
         let mut names = place.split(['/', '=']).filter(|name| !name.is_empty()).take(2).peekable();
         let plain = |name: &str| name.trim_end_matches(char::is_numeric).to_owned();
-        let words = self.done.split(|c: char| !c.is_alphanumeric() && !"_-.".contains(c)).map(plain);
-        let stands = |name: &str| name.contains('{') || words.clone().any(|word| word == plain(name));
+        let words =
+            self.done.split(|c: char| !c.is_alphanumeric() && !"_-.".contains(c)).map(plain);
+        let stands =
+            |name: &str| name.contains('{') || words.clone().any(|word| word == plain(name));
         names.peek().is_none_or(|first| FILLED.contains(first)) || names.all(stands)
     }
 }
@@ -142,7 +166,9 @@ pub fn holes(text: &str) -> impl Iterator<Item = &str> {
         let name = text[open + 1..].split_once('}')?.0;
         let is_letter = |c: char| c.is_ascii_lowercase() || c.is_alphabetic() && !c.is_ascii();
         let plain = name.starts_with(is_letter)
-            && name.chars().all(|c| is_letter(c) || c.is_ascii_digit() || matches!(c, '_' | ':' | '-'));
+            && name
+                .chars()
+                .all(|c| is_letter(c) || c.is_ascii_digit() || matches!(c, '_' | ':' | '-'));
         (plain && !text[..open].ends_with('$')).then_some(name)
     })
 }
@@ -171,16 +197,31 @@ pub fn examine(lab: &Lab) -> Result<(), Odd> {
         let known: Vec<_> = step.predict.iter().map(|q| q.id.as_str()).collect();
         if let Some(odd) = needs.questions.iter().find(|q| !known.contains(&q.as_str())) {
             let known = known.join(", ");
-            return bad(odd, format!("there is no question `{odd}` in this step, expected one of: {known}"));
+            return bad(
+                odd,
+                format!("there is no question `{odd}` in this step, expected one of: {known}"),
+            );
         }
         if let Some(q) = step.predict.iter().find(|question| !can_be_chosen(lab, question)) {
-            return bad(&q.is, format!("the answer `{}` of `{}` is none of its options", q.is, q.id));
+            return bad(
+                &q.is,
+                format!("the answer `{}` of `{}` is none of its options", q.is, q.id),
+            );
         }
         if let Some(busy) = step.afters().find(|check| !check.only_watches()) {
             let name = busy.kind.name();
-            return bad("after", format!("`after` must look at the world's picture or its events, and `{name}` asks"));
+            return bad(
+                "after",
+                format!(
+                    "`after` must look at the world's picture or its events, and `{name}` asks"
+                ),
+            );
         }
-        let texts = [(&step.title, "text `title`"), (&step.goal, "text `goal`"), (&step.debrief, "text `debrief`")];
+        let texts = [
+            (&step.title, "text `title`"),
+            (&step.goal, "text `goal`"),
+            (&step.debrief, "text `debrief`"),
+        ];
         let none = Text::default();
         let hint = (step.hints.first().unwrap_or(&none), "hint");
         if let Some((_, what)) = texts.into_iter().chain([hint]).find(|(text, _)| text.is_empty()) {
@@ -240,14 +281,19 @@ pub fn missing_texts(lab: &Lab, lang: Lang) -> Vec<String> {
         need(&step.title, at("title"));
         need(&step.goal, at("goal"));
         need(&step.debrief, at("debrief"));
-        step.hints.iter().enumerate().for_each(|(i, hint)| need(hint, at(&format!("hints.{}", i + 1))));
+        step.hints
+            .iter()
+            .enumerate()
+            .for_each(|(i, hint)| need(hint, at(&format!("hints.{}", i + 1))));
         step.says.iter().for_each(|(key, text)| need(text, at(&format!("says.{key}"))));
         for question in step.predict.iter() {
             need(&question.ask, at(&format!("predict.{}.ask", question.id)));
             need(&question.because, at(&format!("predict.{}.because", question.id)));
             need(&question.against, at(&format!("predict.{}.against", question.id)));
             if let Options::These(these) = &question.options {
-                these.iter().for_each(|(c, text)| need(text, at(&format!("predict.{}.options.{c}", question.id))));
+                these.iter().for_each(|(c, text)| {
+                    need(text, at(&format!("predict.{}.options.{c}", question.id)))
+                });
             }
         }
     }

@@ -26,14 +26,19 @@ use crate::world::{Event, What};
 fn odd(pattern: &Value) -> Option<String> {
     ways(pattern).iter().find_map(|way| {
         let mut field = None;
-        let read = serde_ignored::deserialize::<_, _, What>(way, |path| field = Some(path.to_string()));
+        let read =
+            serde_ignored::deserialize::<_, _, What>(way, |path| field = Some(path.to_string()));
         let said = read.err().map_or_else(String::new, |e| e.to_string());
-        if let Some((word, names)) = said.strip_prefix("unknown variant `").and_then(|said| said.split_once("`, ")) {
+        if let Some((word, names)) =
+            said.strip_prefix("unknown variant `").and_then(|said| said.split_once("`, "))
+        {
             // `$r` binds, and `{role}` is the student's own.
             let is_name = !word.starts_with('$') && !word.contains('{');
-            return is_name.then(|| format!("no event has `{word}` here, {}", names.replace('`', "")));
+            return is_name
+                .then(|| format!("no event has `{word}` here, {}", names.replace('`', "")));
         }
-        field.map(|path| format!("no event has `{}` here", path.rsplit('.').next().unwrap_or(&path)))
+        field
+            .map(|path| format!("no event has `{}` here", path.rsplit('.').next().unwrap_or(&path)))
     })
 }
 
@@ -43,7 +48,9 @@ fn ways(pattern: &Value) -> Vec<Value> {
         Value::Object(map) if !map.is_empty() => {
             let field = |(name, part): (&String, &Value)| {
                 let name = name.clone();
-                ways(part).into_iter().map(move |way| Value::Object([(name.clone(), way)].into_iter().collect()))
+                ways(part)
+                    .into_iter()
+                    .map(move |way| Value::Object([(name.clone(), way)].into_iter().collect()))
             };
             map.iter().flat_map(field).collect()
         }
@@ -91,7 +98,9 @@ impl<'de> Deserialize<'de> for Pattern {
             )));
         }
         if map.len() > 1 {
-            return Err(de::Error::custom("an event is of one kind, expected one key beside `who`"));
+            return Err(de::Error::custom(
+                "an event is of one kind, expected one key beside `who`",
+            ));
         }
         let what = Value::Object(map);
         match odd(&what) {
@@ -113,7 +122,12 @@ impl Pattern {
     }
 
     /// What `$names` stand for if the pattern fits an event by `who` that tells `what`, given what they stood for before.
-    fn fits<'a>(&self, who: &str, what: impl FnOnce() -> &'a Value, bound: &Bound) -> Option<Bound> {
+    fn fits<'a>(
+        &self,
+        who: &str,
+        what: impl FnOnce() -> &'a Value,
+        bound: &Bound,
+    ) -> Option<Bound> {
         if matches!(&self.who, Some(Value::String(name)) if !name.starts_with('$') && name != who) {
             return None;
         }
@@ -169,7 +183,9 @@ impl Row {
 
     /// The row with each word replaced as of [`Pattern::resolved`]; `None` if an event of it cannot be now.
     pub fn resolved(&self, words: &dyn Words) -> Option<Self> {
-        let all = |patterns: &[Pattern]| patterns.iter().map(|p| p.resolved(words)).collect::<Option<Vec<_>>>();
+        let all = |patterns: &[Pattern]| {
+            patterns.iter().map(|p| p.resolved(words)).collect::<Option<Vec<_>>>()
+        };
         // What nothing stands for now cannot have happened.
         let never = self.never.iter().filter_map(|p| p.resolved(words)).collect();
         Some(Self { events: all(&self.events)?, also: all(&self.also)?, never, ..*self })
@@ -219,8 +235,13 @@ impl Search<'_> {
             return !self.best.spoiled && self.note(reached, last, bound);
         }
         let in_row = reached < self.row.events.len();
-        let pattern = if in_row { &self.row.events[reached] } else { &self.row.also[reached - self.row.events.len()] };
-        let fitting = self.fitting(reached, pattern).iter().copied().filter(|i| !in_row || *i >= from);
+        let pattern = if in_row {
+            &self.row.events[reached]
+        } else {
+            &self.row.also[reached - self.row.events.len()]
+        };
+        let fitting =
+            self.fitting(reached, pattern).iter().copied().filter(|i| !in_row || *i >= from);
         for i in fitting.collect::<Vec<_>>() {
             if self.budget == 0 {
                 return false;
@@ -250,13 +271,17 @@ impl Search<'_> {
     /// Whether the pattern fits event number `i`.
     fn fits(&self, pattern: &Pattern, i: usize, bound: &Bound) -> Option<Bound> {
         let event = self.events[i];
-        let told = || self.told[i].get_or_init(|| serde_json::to_value(&event.what).unwrap_or(Value::Null));
+        let told = || {
+            self.told[i].get_or_init(|| serde_json::to_value(&event.what).unwrap_or(Value::Null))
+        };
         pattern.fits(&event.who, told, bound)
     }
 
     fn is_spoiled(&self, bound: &Bound) -> bool {
         let mut never = (self.row.len()..).zip(&self.row.never);
-        never.any(|(at, pattern)| self.fitting(at, pattern).iter().any(|i| self.fits(pattern, *i, bound).is_some()))
+        never.any(|(at, pattern)| {
+            self.fitting(at, pattern).iter().any(|i| self.fits(pattern, *i, bound).is_some())
+        })
     }
 
     fn note(&mut self, reached: usize, last: usize, bound: &Bound) -> bool {
@@ -277,13 +302,17 @@ pub fn unify(pattern: &Value, value: &Value, bound: &mut Bound) -> bool {
                 true
             }
         },
-        (Value::Object(parts), Value::Object(whole)) => {
-            parts.iter().all(|(key, part)| whole.get(key).is_some_and(|value| unify(part, value, bound)))
-        }
+        (Value::Object(parts), Value::Object(whole)) => parts
+            .iter()
+            .all(|(key, part)| whole.get(key).is_some_and(|value| unify(part, value, bound))),
         (Value::String(parts), Value::String(text)) if parts.starts_with('*') => {
             let (parts, end) = parts.rsplit_once('*').unwrap_or_default();
-            let has =
-                |text| parts.split('*').try_fold(text, |rest: &str, part| Some(rest.split_once(part)?.1)).is_some();
+            let has = |text| {
+                parts
+                    .split('*')
+                    .try_fold(text, |rest: &str, part| Some(rest.split_once(part)?.1))
+                    .is_some()
+            };
             text.strip_suffix(end).is_some_and(has)
         }
         // An event without fields is written as its bare name: `thawed`, not `{thawed: {}}`.
@@ -303,7 +332,8 @@ pub fn unify(pattern: &Value, value: &Value, bound: &mut Bound) -> bool {
 }
 
 /// Fields of events that name a machine; elsewhere `leader` is a role and no selector.
-const MACHINES: &[&str] = &["who", "from", "to", "peer", "leader", "candidate", "voted_for", "forwarded_to"];
+const MACHINES: &[&str] =
+    &["who", "from", "to", "peer", "leader", "candidate", "voted_for", "forwarded_to"];
 
 /// What the words of a pattern stand for.
 pub trait Words {
@@ -318,9 +348,12 @@ fn replaced(field: &str, value: &Value, words: &dyn Words) -> Option<Value> {
         Value::String(name) if name.starts_with('$') => value.clone(),
         Value::String(word) if MACHINES.contains(&field) => Value::String(words.machine(word)?),
         Value::String(word) => Value::String(words.fill(word)),
-        Value::Array(items) => items.iter().map(|item| replaced(field, item, words)).collect::<Option<_>>()?,
+        Value::Array(items) => {
+            items.iter().map(|item| replaced(field, item, words)).collect::<Option<_>>()?
+        }
         Value::Object(map) => {
-            let each = map.iter().map(|(key, item)| Some((key.clone(), replaced(key, item, words)?)));
+            let each =
+                map.iter().map(|(key, item)| Some((key.clone(), replaced(key, item, words)?)));
             Value::Object(each.collect::<Option<_>>()?)
         }
         other => other.clone(),
@@ -377,7 +410,10 @@ mod tests {
             ..Row::default()
         };
         let seen = row("$c").search(&events(), false);
-        assert_eq!((seen.reached, &seen.bound["$c"], &seen.bound["$t"]), (2, &"n1".into(), &4.into()));
+        assert_eq!(
+            (seen.reached, &seen.bound["$c"], &seen.bound["$t"]),
+            (2, &"n1".into(), &4.into())
+        );
         assert_eq!(row("n2").search(&events(), false).reached, 1);
     }
 
@@ -386,7 +422,8 @@ mod tests {
     fn order_counts_where_it_says_something() {
         let leader = patterns("- {raft: {state: {role: leader, term: $t}}}");
         let then_candidate = patterns("- {who: n2, raft: {state: {role: candidate, term: $t}}}");
-        let in_order = Row { events: [leader.clone(), then_candidate.clone()].concat(), ..Row::default() };
+        let in_order =
+            Row { events: [leader.clone(), then_candidate.clone()].concat(), ..Row::default() };
         assert_eq!(in_order.search(&events(), false).reached, 1);
         let also = Row { events: leader.clone(), also: then_candidate.clone(), ..Row::default() };
         assert_eq!(also.search(&events(), false).reached, 2);
@@ -403,8 +440,9 @@ mod tests {
             let row = "{events: [{raft: {booted: {}}}, {raft: {booted: {}}}], frozen: true}";
             serde_yaml::from_str::<Row>(row).unwrap().search(&fake.events_since(0), true).reached
         };
-        let boot =
-            || fake.tell("n1", r#"{"raft":{"booted":{"term":1,"voted_for":null,"applied":0,"log":[],"nodes":[]}}}"#);
+        let boot = || {
+            fake.tell("n1", r#"{"raft":{"booted":{"term":1,"voted_for":null,"applied":0,"log":[],"nodes":[]}}}"#)
+        };
         let clock = |frozen: bool| fake.happen("keeper", What::Clock { speed: 1.0, frozen });
         boot();
         clock(false);
@@ -424,11 +462,16 @@ mod tests {
             events: patterns(&format!("- {{who: {who}, process: {{paused: {{}}}}}}")),
             ..Row::default()
         };
-        assert_eq!([paused("n2"), paused("n3")].map(|row| row.search(&events(), false).reached), [1, 0]);
+        assert_eq!(
+            [paused("n2"), paused("n3")].map(|row| row.search(&events(), false).reached),
+            [1, 0]
+        );
         let split = Row { events: patterns("- volume: {split_brain: {}}"), ..Row::default() };
         assert_eq!(split.search(&events(), false).reached, 1);
-        let clock =
-            |frozen: bool| Row { events: patterns(&format!("- clock: {{frozen: {frozen}}}")), ..Row::default() };
+        let clock = |frozen: bool| Row {
+            events: patterns(&format!("- clock: {{frozen: {frozen}}}")),
+            ..Row::default()
+        };
         assert_eq!(
             [true, false].map(|frozen| clock(frozen).search(&events(), false).reached),
             [0, 1],
@@ -440,7 +483,10 @@ mod tests {
     #[test]
     fn a_part_of_a_text_is_found() {
         let fake = Fake::new();
-        fake.tell("shell", r#"{"typed":{"line":"(exec 3<> all/pine)","folder":"/","status":0,"output":""}}"#);
+        fake.tell(
+            "shell",
+            r#"{"typed":{"line":"(exec 3<> all/pine)","folder":"/","status":0,"output":""}}"#,
+        );
         let reached = |line: &str| {
             let events = patterns(&format!("- {{typed: {{line: '{line}'}}}}"));
             Row { events, ..Row::default() }.search(&fake.events_since(0), false).reached

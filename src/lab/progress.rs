@@ -91,7 +91,14 @@ impl StepRecord {
         let passed_at = self.passed_at.filter(|_| self.state != State::Shown);
         let was_shown = self.was_shown || (self.state.is_shown() && passed_at.is_none());
         let known = self.known.iter().chain(self.truths.keys()).cloned().collect();
-        Self { attempts: self.attempts, hints: self.hints, was_shown, passed_at, known, ..Self::default() }
+        Self {
+            attempts: self.attempts,
+            hints: self.hints,
+            was_shown,
+            passed_at,
+            known,
+            ..Self::default()
+        }
     }
 }
 
@@ -173,7 +180,9 @@ pub fn words(lab: &str) -> String {
     let text = std::fs::read_to_string(words_file(lab)).unwrap_or_default();
     let mut pieces = text.split("<!--");
     let first = pieces.next().unwrap_or_default();
-    let rest = pieces.filter_map(|piece| piece.split_once("-->")).map(|(_, told)| told.trim_start_matches('\n'));
+    let rest = pieces
+        .filter_map(|piece| piece.split_once("-->"))
+        .map(|(_, told)| told.trim_start_matches('\n'));
     std::iter::once(first).chain(rest).collect::<String>().trim().into()
 }
 
@@ -195,7 +204,8 @@ pub fn introduce(folder: &Path, student: &Student) -> io::Result<()> {
 
 /// How many steps of a lab the student has passed, without touching the files. Beginning anew takes none of them back.
 pub fn peek(folder: &Path, lab: &super::Lab) -> usize {
-    let record = read::<Record>(&folder.join(format!("{}.json", lab.id))).ok().flatten().unwrap_or_default();
+    let record =
+        read::<Record>(&folder.join(format!("{}.json", lab.id))).ok().flatten().unwrap_or_default();
     let passed = |step: &&super::Step| {
         record.steps.get(&step.id).is_some_and(|r| r.passed_at.is_some() && r.state != State::Shown)
     };
@@ -216,7 +226,13 @@ impl Progress {
         let seed = record.seed.unwrap_or_else(|| student(folder).seed);
         let attempt = record.attempt.max(1);
         Self {
-            record: Record { version: VERSION, lab: lab.into(), attempt, seed: Some(seed), ..record },
+            record: Record {
+                version: VERSION,
+                lab: lab.into(),
+                attempt,
+                seed: Some(seed),
+                ..record
+            },
             seed,
             notice,
             path,
@@ -240,7 +256,8 @@ impl Progress {
             let answered = record.answers.entry(question.into()).or_default();
             if answered.choice != choice {
                 let before = std::mem::replace(&mut answered.choice, choice);
-                let is_seen = record.truths.contains_key(question) || record.known.contains(question);
+                let is_seen =
+                    record.truths.contains_key(question) || record.known.contains(question);
                 answered.before.extend((is_seen || acted && !before.is_empty()).then_some(before));
             }
         });
@@ -254,13 +271,17 @@ impl Progress {
     /// Begins the lab anew under the next attempt's number. The old record stays beside the new one. With the values of a course
     /// that was joined since, nothing is done yet.
     pub fn reset(&mut self) {
-        let _ = write(&self.path.with_extension(format!("attempt-{}.json", self.record.attempt)), &self.record);
+        let _ = write(
+            &self.path.with_extension(format!("attempt-{}.json", self.record.attempt)),
+            &self.record,
+        );
         let before = self.seed;
         self.seed = self.path.parent().map_or(before, |folder| student(folder).seed);
         let (lab, attempt) = (self.record.lab.clone(), self.record.attempt + 1);
         let steps = self.record.steps.iter().filter(|_| before == self.seed);
         let steps = steps.map(|(id, record)| (id.clone(), record.anew())).collect();
-        self.record = Record { version: VERSION, lab, attempt, seed: Some(self.seed), at: None, steps };
+        self.record =
+            Record { version: VERSION, lab, attempt, seed: Some(self.seed), at: None, steps };
         self.save();
     }
 
@@ -268,7 +289,10 @@ impl Progress {
     pub fn keep(&mut self, page: &impl Serialize) {
         let Some(folder) = self.path.parent() else { return };
         if let Err(why) = sealed_log::append(folder, page) {
-            self.notice = Some(format!("the evidence of this step is not saved in {}: {why}", folder.display()));
+            self.notice = Some(format!(
+                "the evidence of this step is not saved in {}: {why}",
+                folder.display()
+            ));
         }
     }
 
@@ -306,11 +330,17 @@ fn write(path: &Path, value: &impl Serialize) -> io::Result<()> {
 
 /// Moves a file that cannot be read out of the way.
 fn aside(path: &Path, why: &str) -> (Record, Option<String>) {
-    let name = (1..).map(|n| path.with_extension(format!("damaged-{n}.json"))).find(|name| !name.exists());
+    let name =
+        (1..).map(|n| path.with_extension(format!("damaged-{n}.json"))).find(|name| !name.exists());
     let name = name.unwrap_or_else(|| path.with_extension("damaged.json"));
     let notice = match std::fs::rename(path, &name) {
-        Ok(()) => format!("the progress file could not be read ({why}); it is kept as {}", name.display()),
-        Err(e) => format!("the progress file {} can be neither read ({why}) nor moved ({e})", path.display()),
+        Ok(()) => {
+            format!("the progress file could not be read ({why}); it is kept as {}", name.display())
+        }
+        Err(e) => format!(
+            "the progress file {} can be neither read ({why}) nor moved ({e})",
+            path.display()
+        ),
     };
     (Record::default(), Some(notice))
 }
@@ -337,7 +367,10 @@ mod tests {
         progress.answer("two", "who", "n2".into(), true);
         progress.answer("two", "who", "n3".into(), true);
         let again = Progress::open(folder.path(), "lab");
-        assert_eq!((again.record.at.as_deref(), again.step("one").hints, again.seed), (Some("two"), 2, seed));
+        assert_eq!(
+            (again.record.at.as_deref(), again.step("one").hints, again.seed),
+            (Some("two"), 2, seed)
+        );
         assert_eq!(again.step("two").answers["who"].before, ["n4", "n1", "n2"]);
         assert_eq!(again.notice, None);
     }
@@ -348,7 +381,11 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         std::fs::write(folder.path().join("lab.json"), "{\"version\":1,\"la").unwrap();
         let mut progress = Progress::open(folder.path(), "lab");
-        assert!(progress.notice.as_ref().is_some_and(|n| n.contains("lab.damaged-1.json")), "{:?}", progress.notice);
+        assert!(
+            progress.notice.as_ref().is_some_and(|n| n.contains("lab.damaged-1.json")),
+            "{:?}",
+            progress.notice
+        );
         progress.note("one", |record| record.state = State::Begun);
         assert_eq!(Progress::open(folder.path(), "lab").step("one").state, State::Begun);
         let kept = std::fs::read_to_string(folder.path().join("lab.damaged-1.json")).unwrap();

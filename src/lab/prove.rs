@@ -43,12 +43,18 @@ pub fn prove(
     let mut good = true;
     for step in lab.steps.iter().filter(|step| only.is_none_or(|id| step.id == id)) {
         let run = Run { lab, step, stage, seed };
-        let cases = std::iter::once(Case::Untouched).chain((0..step.mistakes.len()).map(Case::Mistake));
+        let cases =
+            std::iter::once(Case::Untouched).chain((0..step.mistakes.len()).map(Case::Mistake));
         for case in cases.chain([Case::Solve]) {
             let started = Instant::now();
             let failed = run.case(case).err();
             good &= failed.is_none();
-            said(Proof { step: step.id.clone(), case: case.name(step), failed, took: started.elapsed() });
+            said(Proof {
+                step: step.id.clone(),
+                case: case.name(step),
+                failed,
+                took: started.elapsed(),
+            });
         }
     }
     good
@@ -99,7 +105,9 @@ impl Run<'_> {
                 settled(&context, |context| self.all_known(context, &mut truths))?;
                 // What nobody could know beforehand is answered now.
                 for question in self.step.predict.iter().filter(|question| question.is.is_empty()) {
-                    context.answers.insert(question.id.clone(), truths[&question.id].choice.clone());
+                    context
+                        .answers
+                        .insert(question.id.clone(), truths[&question.id].choice.clone());
                 }
                 context.truths = truths;
                 self.passes(&context)?;
@@ -116,7 +124,8 @@ impl Run<'_> {
             questions: self.step.predict.clone(),
             ..Context::begin(self.stage.clone())
         };
-        context.answers = self.step.predict.iter().map(|q| (q.id.clone(), q.right(&context))).collect();
+        context.answers =
+            self.step.predict.iter().map(|q| (q.id.clone(), q.right(&context))).collect();
         context
     }
 
@@ -151,7 +160,11 @@ impl Run<'_> {
         come_out(context, When::Done, truths);
         let open = self.step.predict.iter().find(|q| !truths.contains_key(&q.id));
         open.map_or(Ok(()), |q| {
-            Err(format!("the question `{}` has not come out. In the step happened: {}", q.id, happened(context)))
+            Err(format!(
+                "the question `{}` has not come out. In the step happened: {}",
+                q.id,
+                happened(context)
+            ))
         })
     }
 
@@ -159,10 +172,18 @@ impl Run<'_> {
     fn no_other_answer(&self, context: &Context) -> Result<(), String> {
         let nodes: Vec<_> = context.world.raft.nodes.keys().cloned().collect();
         for question in self.step.predict.iter() {
-            let choices = question.choices(&nodes, Lang::En).into_iter().map(|(choice, _)| context.fill(&choice));
-            let taken: Vec<_> = choices.filter(|choice| context.truths[&question.id].choice == *choice).collect();
+            let choices = question
+                .choices(&nodes, Lang::En)
+                .into_iter()
+                .map(|(choice, _)| context.fill(&choice));
+            let taken: Vec<_> =
+                choices.filter(|choice| context.truths[&question.id].choice == *choice).collect();
             if taken.len() != 1 {
-                return Err(format!("the question `{}` takes {} of its choices", question.id, taken.len()));
+                return Err(format!(
+                    "the question `{}` takes {} of its choices",
+                    question.id,
+                    taken.len()
+                ));
             }
         }
         Ok(())
@@ -171,13 +192,17 @@ impl Run<'_> {
     /// A check that is not about an answer fails (any check, if there is none but those), and no prediction is judged.
     fn untouched(&self, context: &Context) -> Result<(), String> {
         let context = context.now();
-        if let Some(early) =
-            self.step.predict.iter().find(|q| q.after.is_some() && q.truth(&context, When::Acting).is_some())
+        if let Some(early) = self
+            .step
+            .predict
+            .iter()
+            .find(|q| q.after.is_some() && q.truth(&context, When::Acting).is_some())
         {
             return Err(format!("the question `{}` is judged before anything was done", early.id));
         }
         // Who looks what is missing before doing anything would be sent back to where he is.
-        let told = self.step.mistake(&context, false).map(|told| self.lab.say(self.step, &told, Lang::En));
+        let told =
+            self.step.mistake(&context, false).map(|told| self.lab.say(self.step, &told, Lang::En));
         if let Some(told) = told.filter(|told| told.contains("`Esc u`")) {
             return Err(format!("is taken for a mistake: {told}"));
         }
@@ -192,7 +217,8 @@ impl Run<'_> {
 
     fn answered(&self, context: &Context, say: &str) -> Result<(), String> {
         settled(context, |context| {
-            let mut acts = self.step.checks.iter().filter(|check| !matches!(check.kind, Kind::Predicted(_)));
+            let mut acts =
+                self.step.checks.iter().filter(|check| !matches!(check.kind, Kind::Predicted(_)));
             if acts.all(|check| check.evaluate(context).passed) {
                 return Err("passes in spite of the mistake".into());
             }
@@ -208,7 +234,12 @@ impl Run<'_> {
         self.step.checks.iter().enumerate().try_for_each(|(i, check)| {
             settled(context, |context| match check.evaluate(context) {
                 result if result.passed => Ok(()),
-                result => Err(format!("check {} ({}) fails: {}", i + 1, check.kind.name(), self.words(&result))),
+                result => Err(format!(
+                    "check {} ({}) fails: {}",
+                    i + 1,
+                    check.kind.name(),
+                    self.words(&result)
+                )),
             })
         })
     }
@@ -229,7 +260,10 @@ impl Run<'_> {
 const MOMENT: Duration = Duration::from_secs(20);
 
 /// Tries until it comes out, woken by what happens, for at most a [`MOMENT`].
-fn settled(context: &Context, mut attempt: impl FnMut(&Context) -> Result<(), String>) -> Result<(), String> {
+fn settled(
+    context: &Context,
+    mut attempt: impl FnMut(&Context) -> Result<(), String>,
+) -> Result<(), String> {
     let deadline = Instant::now() + MOMENT;
     loop {
         let now = context.now();

@@ -17,14 +17,17 @@ use crate::world::world_state::State;
 /// they changed nothing that a check sees.
 pub fn draft(context: &Context, nodes: usize, lines: &[String]) -> Option<[String; 2]> {
     let context = context.now();
-    let holds = |check: &String| serde_yaml::from_str(check).is_ok_and(|check: Check| check.evaluate(&context).passed);
+    let holds = |check: &String| {
+        serde_yaml::from_str(check).is_ok_and(|check: Check| check.evaluate(&context).passed)
+    };
     let mut checks = changes(&context);
     checks.retain(holds);
     if checks.is_empty() {
         return None;
     }
     let names = names(&context);
-    let lines: String = lines.iter().map(|line| format!("      - {}\n", quoted(&selected(line, &names)))).collect();
+    let lines: String =
+        lines.iter().map(|line| format!("      - {}\n", quoted(&selected(line, &names)))).collect();
     let checks: String = checks.iter().map(|check| format!("      - {check}\n")).collect();
     let (world, setup) = match nodes {
         0 => ("{}".into(), ""),
@@ -42,7 +45,10 @@ pub fn draft(context: &Context, nodes: usize, lines: &[String]) -> Option<[Strin
 
 /// Machine → what it was when the step began.
 fn names(context: &Context) -> BTreeMap<String, String> {
-    let names = selector::names(&context.start).into_iter().rev().filter(|(name, _)| !name.starts_with("node"));
+    let names = selector::names(&context.start)
+        .into_iter()
+        .rev()
+        .filter(|(name, _)| !name.starts_with("node"));
     names.map(|(name, machine)| (machine, name)).collect()
 }
 
@@ -69,7 +75,9 @@ fn quoted(text: &str) -> String {
 /// Whatever a check may find changed.
 fn changes(context: &Context) -> Vec<String> {
     let (start, now, names) = (&context.start, &context.world, names(context));
-    let was = |machine: &String| names.get(machine).map_or_else(|| machine.clone(), |name| format!("was:{name}"));
+    let was = |machine: &String| {
+        names.get(machine).map_or_else(|| machine.clone(), |name| format!("was:{name}"))
+    };
     let mut checks = Vec::new();
     for (name, process) in &now.processes {
         let before = start.processes.get(name).map(|process| &process.state);
@@ -83,26 +91,39 @@ fn changes(context: &Context) -> Vec<String> {
         };
         match process.role.as_str() {
             "node" => checks.push(format!("node: {{who: {}, is: {is}}}", quoted(&was(name)))),
-            "brick" | "container" => checks.push(format!("process: {{who: {}, is: {is}}}", quoted(name))),
+            "brick" | "container" => {
+                checks.push(format!("process: {{who: {}, is: {is}}}", quoted(name)))
+            }
             _ => {}
         }
     }
     let leader = |world: &crate::world::World| world.raft.leader().map(|(name, _)| name.clone());
     match (leader(start), leader(now)) {
-        (Some(old), Some(new)) if old != new => checks.push("one_leader: {not: ['was:leader']}".into()),
+        (Some(old), Some(new)) if old != new => {
+            checks.push("one_leader: {not: ['was:leader']}".into())
+        }
         (Some(_), None) => checks.push("leaders: {are: 0}".into()),
         _ => {}
     }
-    let cut = now.links.rules.iter().filter(|(from, to, rule)| rule.cut && !start.links.rule(from, to).cut);
-    checks.extend(
-        cut.map(|(from, to, _)| format!("link: {{from: {}, to: {}, is: cut}}", quoted(&was(from)), quoted(&was(to)))),
-    );
+    let cut = now
+        .links
+        .rules
+        .iter()
+        .filter(|(from, to, rule)| rule.cut && !start.links.rule(from, to).cut);
+    checks.extend(cut.map(|(from, to, _)| {
+        format!("link: {{from: {}, to: {}, is: cut}}", quoted(&was(from)), quoted(&was(to)))
+    }));
     let known = start.raft.nodes.values().map(crate::world::raft::Node::last).max().unwrap_or(0);
     let entries = now.raft.leader().into_iter().flat_map(|(_, leader)| &leader.log);
     let entries = entries.filter(|entry| entry.index > known && entry.text != "no-op");
     checks.extend(entries.map(|entry| format!("committed: {{entry: {}}}", quoted(&entry.text))));
-    for (at, mount) in now.union.mounts.iter().filter(|(at, _)| !start.union.mounts.contains_key(*at)) {
-        let branches = mount.branches.iter().map(|branch| quoted(&format!("{}={}", branch.path, branch.permission)));
+    for (at, mount) in
+        now.union.mounts.iter().filter(|(at, _)| !start.union.mounts.contains_key(*at))
+    {
+        let branches = mount
+            .branches
+            .iter()
+            .map(|branch| quoted(&format!("{}={}", branch.path, branch.permission)));
         let branches = branches.collect::<Vec<_>>().join(", ");
         checks.push(format!("union: {{at: {}, branches: [{branches}]}}", quoted(at)));
     }
@@ -110,9 +131,11 @@ fn changes(context: &Context) -> Vec<String> {
         What::Union(UnionEvent::Placed { at, path, .. }) => {
             Some(format!("file: {{path: {}}}", quoted(&(at.clone() + path))))
         }
-        What::Volume(VolumeEvent::Placed { volume, name, .. }) => {
-            Some(format!("seen: [{{volume: {{placed: {{volume: {}, name: {}}}}}}}]", quoted(volume), quoted(name)))
-        }
+        What::Volume(VolumeEvent::Placed { volume, name, .. }) => Some(format!(
+            "seen: [{{volume: {{placed: {{volume: {}, name: {}}}}}}}]",
+            quoted(volume),
+            quoted(name)
+        )),
         _ => None,
     }));
     checks

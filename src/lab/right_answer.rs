@@ -43,10 +43,15 @@ impl Fact {
     /// The answer, as far as it has happened.
     pub fn find(&self, context: &Context) -> Option<String> {
         match self {
-            Self::Node(word) => context.word(word).filter(|name| context.world.raft.nodes.contains_key(name)),
-            Self::Yes(check) => Some(if check.evaluate(context).passed { "yes" } else { "no" }.into()),
+            Self::Node(word) => {
+                context.word(word).filter(|name| context.world.raft.nodes.contains_key(name))
+            }
+            Self::Yes(check) => {
+                Some(if check.evaluate(context).passed { "yes" } else { "no" }.into())
+            }
             Self::Served(ServedName { at, path }) => {
-                let branch = super::check::server(context, &context.fill(at), &context.fill(path)).ok()??;
+                let branch = super::check::server(context, &context.fill(at), &context.fill(path))
+                    .ok()??;
                 branch.rsplit('/').next().map(str::to_owned)
             }
             Self::Shell(line) => {

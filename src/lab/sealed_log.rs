@@ -20,7 +20,8 @@ const NAME: &str = "book.jsonl";
 pub fn append(folder: &Path, page: &impl Serialize) -> io::Result<()> {
     std::fs::create_dir_all(folder)?;
     let file = OpenOptions::new().create(true).read(true).append(true).open(folder.join(NAME))?;
-    let mut file = Flock::lock(file, FlockArg::LockExclusive).map_err(|(_, e)| io::Error::from(e))?;
+    let mut file =
+        Flock::lock(file, FlockArg::LockExclusive).map_err(|(_, e)| io::Error::from(e))?;
     let mut text = String::new();
     file.rewind()?;
     file.read_to_string(&mut text)?;
@@ -93,7 +94,8 @@ mod tests {
     fn what_was_changed_is_broken() {
         let book = book();
         assert_eq!(read(&book.concat()), [ONE, Ok("\"two\""), THREE]);
-        let changed = [&book[0], &book[1].replace("two", "2"), &book[2]].map(String::as_str).concat();
+        let changed =
+            [&book[0], &book[1].replace("two", "2"), &book[2]].map(String::as_str).concat();
         assert_eq!(read(&changed), [ONE, Err("\"2\""), THREE]);
         assert_eq!(read(&[book[0].as_str(), &book[2]].concat()), [ONE, Err("\"three\"")]);
         assert_eq!(read(&[book[1].as_str(), &book[0]].concat())[0], Err("\"two\""));

@@ -51,9 +51,13 @@ impl Scene<'_> {
 }
 
 /// The command with every machine in it replaced by what `find` makes of it.
-pub fn each_machine<E>(command: Command, find: &dyn Fn(&str) -> Result<String, E>) -> Result<Command, E> {
+pub fn each_machine<E>(
+    command: Command,
+    find: &dyn Fn(&str) -> Result<String, E>,
+) -> Result<Command, E> {
     use Command as C;
-    let each = |words: Vec<String>| words.iter().map(|word| find(word)).collect::<Result<Vec<_>, E>>();
+    let each =
+        |words: Vec<String>| words.iter().map(|word| find(word)).collect::<Result<Vec<_>, E>>();
     let links = |links| {
         Ok(match links {
             Links::All => Links::All,
@@ -91,7 +95,8 @@ pub fn each_machine<E>(command: Command, find: &dyn Fn(&str) -> Result<String, E
 /// The kinds of selectors.
 const KINDS: [&str; 5] = ["leader", "follower", "candidate", "down", "node"];
 /// What they look like, for who wrote none.
-pub const SELECTORS: &str = "a selector (leader, was:leader, follower, follower:2, candidate, down, node:1)";
+pub const SELECTORS: &str =
+    "a selector (leader, was:leader, follower, follower:2, candidate, down, node:1)";
 
 /// Every selector that finds a machine in this world, with the machine.
 pub fn names(world: &World) -> BTreeMap<String, String> {

@@ -22,7 +22,12 @@ const ELECTED: Duration = Duration::from_secs(10);
 
 /// Brings the world to where a step begins: at this speed, and by the step's setup unless it is ready already. Who begins
 /// anew (`again`: what came since the world was so is taken away) is set up in any case.
-pub fn prepare(lab: &Lab, step: &Step, context: &Context, (speed, again): (f64, Option<&World>)) -> Result<(), String> {
+pub fn prepare(
+    lab: &Lab,
+    step: &Step,
+    context: &Context,
+    (speed, again): (f64, Option<&World>),
+) -> Result<(), String> {
     if context.world.raft.nodes.len() < lab.stage.nodes {
         order(context, Command::Nodes(lab.stage.nodes))?;
     }
@@ -46,8 +51,9 @@ pub fn prepare(lab: &Lab, step: &Step, context: &Context, (speed, again): (f64, 
 /// Has the nodes run that somebody stopped. Whether the step then finds all that it needs, be it with another leader.
 fn mends(step: &Step, context: &Context) -> bool {
     let stopped = context.world.raft.nodes.iter().filter(|(name, _)| !context.world.runs(name));
-    let run =
-        |(name, node): (&Name, &Node)| (if node.alive { Command::Resume } else { Command::Start })(vec![name.clone()]);
+    let run = |(name, node): (&Name, &Node)| {
+        (if node.alive { Command::Resume } else { Command::Start })(vec![name.clone()])
+    };
     let run: Vec<_> = stopped.map(run).collect();
     !run.is_empty()
         && run.into_iter().all(|command| order(context, command).is_ok())
@@ -100,7 +106,8 @@ pub fn restore(context: &Context) -> bool {
     if frozen || !had("leader") || had("leader:2") {
         return !(had("leader") || frozen && had("candidate"));
     }
-    let stand = [Command::Freeze, Command::Step(names["leader"].clone(), OneStep::Timer), Command::Thaw];
+    let stand =
+        [Command::Freeze, Command::Step(names["leader"].clone(), OneStep::Timer), Command::Thaw];
     let stood = stand.map(|command| context.ask(command));
     let deadline = Instant::now() + ELECTED;
     loop {
@@ -117,14 +124,21 @@ fn clear_new(before: &World, context: &Context) {
     let (had, has) = (&before.container.containers, &context.world.container.containers);
     let containers = || has.keys().filter(|name| !had.contains_key(*name));
     containers().for_each(|name| drop(context.shell(&format!("lxc-stop -k -n '{name}'"))));
-    let runs = |world: &World, name: &str| world.processes.get(name).is_some_and(|one| one.is_alive());
-    let new = context.world.processes.keys().filter(|name| runs(&context.world, name) && !runs(before, name));
+    let runs =
+        |world: &World, name: &str| world.processes.get(name).is_some_and(|one| one.is_alive());
+    let new = context
+        .world
+        .processes
+        .keys()
+        .filter(|name| runs(&context.world, name) && !runs(before, name));
     for at in new.filter_map(|name| name.strip_prefix("mount:")) {
         // What a container has mounted there is not in the world's own table.
         let is_ours = format!("grep -q ' {at} fuse[.]' /proc/mounts");
         let _ = context.shell(&format!("{is_ours} && (umount '{at}' || umount -l '{at}')"));
     }
-    containers().for_each(|name| drop(context.shell(&format!("rm -rf --one-file-system '/var/lib/lxc/{name}'"))));
+    containers().for_each(|name| {
+        drop(context.shell(&format!("rm -rf --one-file-system '/var/lib/lxc/{name}'")))
+    });
 }
 
 /// Does a step as a machine: types its commands, then waits for what they bring about. `typed` is told after each line.
@@ -141,12 +155,19 @@ pub fn brought_about(step: &Step, context: &Context) -> Result<(), String> {
 
 /// Whether the step's work is done, as far as one can see without asking as a client.
 pub fn holds(step: &Step, context: &Context) -> bool {
-    let mut looks = step.checks.iter().filter(|check| !matches!(check.kind, Kind::Predicted(_) | Kind::Client(_)));
+    let mut looks = step
+        .checks
+        .iter()
+        .filter(|check| !matches!(check.kind, Kind::Predicted(_) | Kind::Client(_)));
     looks.all(|check| check.evaluate(context).passed)
 }
 
 /// Types the lines one after another in one shell, as a person does. What a line says to bring about was not there before.
-pub fn type_all(lines: &[ToType], context: &Context, typed: &mut dyn FnMut()) -> Result<(), String> {
+pub fn type_all(
+    lines: &[ToType],
+    context: &Context,
+    typed: &mut dyn FnMut(),
+) -> Result<(), String> {
     let mut folder = String::new();
     for to_type in lines {
         if let Some(after) = &to_type.after {
@@ -168,8 +189,12 @@ pub fn type_all(lines: &[ToType], context: &Context, typed: &mut dyn FnMut()) ->
         if let Some(done) = to_type.done.as_ref().filter(|_| !to_type.looks) {
             // Each delivery brings another message.
             let is_there = || done.evaluate(&context.now()).passed;
-            while line == "lab deliver" && !is_there() && typed_line(context, &folder, &line)?.1 == 0 {}
-            wait(context, done, TURN).map_err(|why| format!("`{line}` is typed and not `done`: {why}"))?;
+            while line == "lab deliver"
+                && !is_there()
+                && typed_line(context, &folder, &line)?.1 == 0
+            {}
+            wait(context, done, TURN)
+                .map_err(|why| format!("`{line}` is typed and not `done`: {why}"))?;
         }
         typed();
     }
@@ -177,13 +202,25 @@ pub fn type_all(lines: &[ToType], context: &Context, typed: &mut dyn FnMut()) ->
 }
 
 /// Runs a line in a folder; gives the folder that the shell is in afterwards, the status and the output.
-fn typed_line(context: &Context, before: &str, line: &str) -> Result<(String, i32, String), String> {
-    let whole = format!("unset {UNSEEN}; cd {before}\n{line}\nended=$?\nprintf '\\036%s' \"$PWD\"; exit $ended");
+fn typed_line(
+    context: &Context,
+    before: &str,
+    line: &str,
+) -> Result<(String, i32, String), String> {
+    let whole = format!(
+        "unset {UNSEEN}; cd {before}\n{line}\nended=$?\nprintf '\\036%s' \"$PWD\"; exit $ended"
+    );
     let began = crate::world::date::now();
     let shelled = context.stage.shell(&context.fill(&whole), TURN)?;
     let (output, folder) = shelled.output.rsplit_once('\u{1e}').unwrap_or((&shelled.output, ""));
     let (status, output) = (shelled.status, output.trim().to_owned());
-    let typed = What::Typed { line: line.into(), folder: folder.into(), status, output: output.clone(), began };
+    let typed = What::Typed {
+        line: line.into(),
+        folder: folder.into(),
+        status,
+        output: output.clone(),
+        began,
+    };
     context.stage.tell(typed);
     Ok((folder.into(), status, output))
 }

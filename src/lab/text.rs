@@ -107,7 +107,8 @@ pub fn fill(text: &str, find: &dyn Fn(&str) -> Option<String>) -> String {
 /// What a check says to an author: in English, with no text of a step's own.
 pub fn plain_words(message: &Message) -> String {
     type Kinds = BTreeMap<String, BTreeMap<String, String>>;
-    let kinds: Kinds = serde_yaml::from_str(include_str!("../../labs/checks.en.yaml")).unwrap_or_default();
+    let kinds: Kinds =
+        serde_yaml::from_str(include_str!("../../labs/checks.en.yaml")).unwrap_or_default();
     let words = |key: &str| key.split_once('.').and_then(|(kind, word)| kinds.get(kind)?.get(word));
     let text = message.key.split('|').find_map(words).unwrap_or(&message.key);
     fill(text, &|name| message.args.get(name).cloned())
@@ -140,6 +141,9 @@ mod tests {
         let mut text = Text::default();
         assert!(text.is_empty());
         text.set(Lang::En, "hello\n");
-        assert_eq!((text.get(Lang::ZhCn), text.has(Lang::ZhCn), text.has(Lang::En)), ("hello", false, true));
+        assert_eq!(
+            (text.get(Lang::ZhCn), text.has(Lang::ZhCn), text.has(Lang::En)),
+            ("hello", false, true)
+        );
     }
 }

@@ -56,18 +56,34 @@ impl<'de> de::Visitor<'de> for Written {
 
     fn visit_str<E: de::Error>(self, line: &str) -> Result<ToType, E> {
         let (line, about) = (line.trim().into(), Text::default());
-        Ok(ToType { line, about, after: None, done: None, looks: false, fails: false, exercise: false })
+        Ok(ToType {
+            line,
+            about,
+            after: None,
+            done: None,
+            looks: false,
+            fails: false,
+            exercise: false,
+        })
     }
 
     fn visit_map<A: de::MapAccess<'de>>(self, mut map: A) -> Result<ToType, A::Error> {
-        let (mut line, mut after, mut done, mut looks, mut fails) = (None, None, None, false, false);
+        let (mut line, mut after, mut done, mut looks, mut fails) =
+            (None, None, None, false, false);
         while let Some(key) = map.next_key::<String>()? {
             match key.as_str() {
-                "type" | "look" => (line, looks) = (Some(map.next_value::<String>()?), key == "look"),
+                "type" | "look" => {
+                    (line, looks) = (Some(map.next_value::<String>()?), key == "look")
+                }
                 "after" => after = Some(map.next_value()?),
                 "done" => done = Some(map.next_value()?),
                 "fails" => fails = map.next_value()?,
-                other => return Err(de::Error::unknown_field(other, &["type", "look", "after", "done", "fails"])),
+                other => {
+                    return Err(de::Error::unknown_field(
+                        other,
+                        &["type", "look", "after", "done", "fails"],
+                    ));
+                }
             }
         }
         let line = line.ok_or_else(|| de::Error::missing_field("type"))?;
@@ -90,11 +106,14 @@ impl ToType {
     /// went wrong, the last were left out. None if it differs in more than that, or if nobody can tell whether its work is there.
     pub fn slip(&self, typed: &str, well: bool, context: &Context) -> Option<(String, String)> {
         // Which node it must be the step knows.
-        let are_nodes = |words: [&str; 2]| words.iter().all(|word| context.start.raft.nodes.contains_key(*word));
+        let are_nodes = |words: [&str; 2]| {
+            words.iter().all(|word| context.start.raft.nodes.contains_key(*word))
+        };
         let (typed, meant) = (words(typed), words(&context.at_start(&self.line)));
         let is_known = !self.exercise && self.done.is_some();
         if !well {
-            let is_cut = is_known && (2..meant.len()).contains(&typed.len()) && meant.starts_with(&typed);
+            let is_cut =
+                is_known && (2..meant.len()).contains(&typed.len()) && meant.starts_with(&typed);
             return is_cut.then(|| (typed.join(" "), meant.join(" ")));
         }
         // A whole server is more than its brick; what comes of that the step knows.
@@ -105,7 +124,8 @@ impl ToType {
                 && !meant.ends_with(&format!("/{typed}"))
         };
         let others = typed.iter().zip(&meant).filter(|(typed, meant)| is_other(typed, meant));
-        let (other, one): (Vec<_>, Vec<_>) = others.map(|(typed, meant)| (typed.as_str(), meant.as_str())).unzip();
+        let (other, one): (Vec<_>, Vec<_>) =
+            others.map(|(typed, meant)| (typed.as_str(), meant.as_str())).unzip();
         let are_names = are_names(&other) || are_names(&one);
         let is_one = is_known && typed.len() == meant.len() && are_names && !other.is_empty();
         is_one.then(|| (other.join(" "), one.join(" ")))
@@ -124,7 +144,8 @@ impl ToType {
             }
             What::Command { text, by, refused: None } if by == "screen" => {
                 let refused = |later: &Arc<Event>| {
-                    later.cause.as_ref() == Some(&event.id) && matches!(later.what, What::Command { .. })
+                    later.cause.as_ref() == Some(&event.id)
+                        && matches!(later.what, What::Command { .. })
                 };
                 is(Some(text.clone())).then(|| !context.events.iter().any(refused))
             }
@@ -146,20 +167,26 @@ impl ToType {
             Some(at) => [&words[at.saturating_sub(1)..at], &words[words.len() - 1..]].concat(),
             None => words.into_iter().filter(|word| !are_names(&[word])).collect(),
         };
-        let parts = |text| str::split(text, |c: char| c.is_whitespace() || "/:;,|&()'\"".contains(c));
+        let parts =
+            |text| str::split(text, |c: char| c.is_whitespace() || "/:;,|&()'\"".contains(c));
         // What a shell puts in may be anything.
         let is_part = |typed: &str, part: &str| {
             let begun = typed.split_once(['*', '?', '[', '{', '$']).map(|(begun, _)| begun);
             // `gluster v stat` is a command as well.
-            let is_short = listed.starts_with("gluster ") && !typed.is_empty() && part.starts_with(typed);
+            let is_short =
+                listed.starts_with("gluster ") && !typed.is_empty() && part.starts_with(typed);
             let is_any = |begun: &str| !begun.is_empty() || typed == "*" && at.is_some();
-            let is_begun =
-                |begun: &str| self.looks && part.starts_with(begun) && !typed.starts_with('$') && is_any(begun);
+            let is_begun = |begun: &str| {
+                self.looks && part.starts_with(begun) && !typed.starts_with('$') && is_any(begun)
+            };
             typed == part || is_short || begun.is_some_and(is_begun)
         };
         // Who is shown what lies in a folder has looked into it, whatever was typed.
-        let is_shown = |word: &&str| at.is_some() && word.starts_with('/') && output.contains(&format!("{word}/"));
-        let is_said = |part: &str| parts(line).chain(parts(folder)).any(|typed| is_part(typed, part));
+        let is_shown = |word: &&str| {
+            at.is_some() && word.starts_with('/') && output.contains(&format!("{word}/"))
+        };
+        let is_said =
+            |part: &str| parts(line).chain(parts(folder)).any(|typed| is_part(typed, part));
         let mut meant = matters
             .into_iter()
             .filter(|word| !is_shown(word))
@@ -179,12 +206,17 @@ const SHOW: &[&str] = &["ls", "cat", "head", "tail", "getfattr"];
 
 /// Whether these words are names of machines, volumes or files; another verb is another command, and an option can be written in many ways.
 fn are_names<S: AsRef<str>>(words: &[S]) -> bool {
-    let is_name = |word: &str| word.contains(|c: char| c == '/' || c.is_ascii_digit()) && !word.contains('=');
+    let is_name =
+        |word: &str| word.contains(|c: char| c == '/' || c.is_ascii_digit()) && !word.contains('=');
     words.iter().all(|word| is_name(word.as_ref()))
 }
 
 fn words(line: &str) -> Vec<String> {
-    line.trim_start_matches("sudo ").replace(';', " ").split_whitespace().map(str::to_owned).collect()
+    line.trim_start_matches("sudo ")
+        .replace(';', " ")
+        .split_whitespace()
+        .map(str::to_owned)
+        .collect()
 }
 
 /// The command of the world that a line asks for, in its own words.
@@ -238,10 +270,13 @@ pub fn tick(
     failed: &mut Vec<usize>,
 ) {
     for event in heard {
-        let folder = |i: usize| lines[..i].iter().rev().find_map(ToType::leads_to).filter(|dir| dir.starts_with('/'));
+        let folder = |i: usize| {
+            lines[..i].iter().rev().find_map(ToType::leads_to).filter(|dir| dir.starts_with('/'))
+        };
         let ended = |i: usize| lines[i].ended(event, folder(i), context).filter(|_| due[i]);
         // In which folder one stands is told with what is typed.
-        let is_known = |i: usize| facts.get(i).is_some_and(Option::is_some) && lines[i].leads_to().is_none();
+        let is_known =
+            |i: usize| facts.get(i).is_some_and(Option::is_some) && lines[i].leads_to().is_none();
         let open: Vec<usize> = (0..lines.len()).filter(|i| !done.contains(i)).collect();
         let find = |is: &dyn Fn(usize) -> bool| open.iter().copied().find(|i| is(*i));
         let is_seen = |i: usize| due[i] && lines[i].is_seen(event, context);
@@ -259,7 +294,8 @@ pub fn tick(
         if done.len() == before {
             let wrong = find(&|i| ended(i) == Some(false));
             failed.extend(wrong.filter(|i| offered == Some(&context.at_start(&lines[*i].line))));
-            failed.extend(wrong.or_else(|| find(&|i| in_vain(&lines[i]) && ended(i) == Some(true))));
+            failed
+                .extend(wrong.or_else(|| find(&|i| in_vain(&lines[i]) && ended(i) == Some(true))));
         }
     }
 }
@@ -278,15 +314,27 @@ mod tests {
     /// What brings nothing about is not to be offered for ever; but who delivers brings another message each time.
     #[test]
     fn each_delivery_brings_another_message() {
-        for (line, in_vain) in
-            [("lab freeze", vec![0]), ("lab deliver --from n1 --to n2", vec![]), ("lab drop", vec![])]
-        {
+        for (line, in_vain) in [
+            ("lab freeze", vec![0]),
+            ("lab deliver --from n1 --to n2", vec![]),
+            ("lab drop", vec![]),
+        ] {
             let (fake, mut failed) = (Arc::new(Fake::new()), Vec::new());
-            let typed = format!(r#"{{"typed":{{"line":"{line}","folder":"/","status":0,"output":""}}}}"#);
+            let typed =
+                format!(r#"{{"typed":{{"line":"{line}","folder":"/","status":0,"output":""}}}}"#);
             fake.tell("shell", &typed);
-            let lines = [serde_yaml::from_str(&format!("{{type: {line}, done: {{clock: frozen}}}}")).unwrap()];
+            let lines =
+                [serde_yaml::from_str(&format!("{{type: {line}, done: {{clock: frozen}}}}"))
+                    .unwrap()];
             let context = Context { events: fake.events_since(0), ..Context::begin(fake) };
-            tick(&lines, (&[true], &[Some(false)], None), &context, &context.events, &mut BTreeSet::new(), &mut failed);
+            tick(
+                &lines,
+                (&[true], &[Some(false)], None),
+                &context,
+                &context.events,
+                &mut BTreeSet::new(),
+                &mut failed,
+            );
             assert_eq!(failed, in_vain, "{line}");
         }
     }
@@ -297,12 +345,20 @@ mod tests {
         let (line, status) = line.strip_prefix('!').map_or((line, 0), |line| (line, 1));
         let (line, folder, output) = (line.into(), folder.into(), output.into());
         fake.happen("shell", What::Typed { line, folder, status, output, began: 0 });
-        let (listed, fails) = listed.strip_prefix('!').map_or((listed, false), |listed| (listed, true));
+        let (listed, fails) =
+            listed.strip_prefix('!').map_or((listed, false), |listed| (listed, true));
         let lines = ["cd /srv".into(), format!("{{look: '{listed}', fails: {fails}}}")];
         let lines = lines.map(|line| serde_yaml::from_str::<ToType>(&line).unwrap());
         let context = Context { events: fake.events_since(0), ..Context::begin(fake) };
         let mut done = BTreeSet::new();
-        tick(&lines, (&[true; 2], &[Some(false), None], None), &context, &context.events, &mut done, &mut Vec::new());
+        tick(
+            &lines,
+            (&[true; 2], &[Some(false), None], None),
+            &context,
+            &context.events,
+            &mut done,
+            &mut Vec::new(),
+        );
         done.contains(&1)
     }
 
@@ -320,7 +376,10 @@ mod tests {
             (all, ("/", "lab on server2 cat /data/gv0/a", "x")),
             (all, ("server2:/data", "ls gv0 | head", "a")),
             (all, ("/", "lab on server1 find /data", "/data/gv0/a")),
-            ("gluster volume status gv0 | grep Brick", ("/", "gluster v stat", "Status of volume: gv0")),
+            (
+                "gluster volume status gv0 | grep Brick",
+                ("/", "gluster v stat", "Status of volume: gv0"),
+            ),
             ("lxc-attach -n web -- cat /mnt/a", ("web:/mnt", "less a", "x")),
             ("lxc-attach -n web -- ps", ("web:/", "ps aux", "PID")),
             ("getfattr -n x -e hex /data/a", ("/data", "getfattr -d -m . a", "# file: a")),
@@ -335,10 +394,16 @@ mod tests {
             ("cat u/a", ("/srv/u", "echo $?", "0")),
             ("ls b0 b1", ("/srv", "ls", "b0 b1")),
             (all, ("/", "lab on server2 ls /mnt/gv0", "x")),
-            ("gluster volume status gv0", ("/", "gluster volume start gv0", "volume start: gv0: success")),
+            (
+                "gluster volume status gv0",
+                ("/", "gluster volume start gv0", "volume start: gv0: success"),
+            ),
             ("!cat /mnt/gv0/a", ("/", "!cat /mnt/gvo/a", "No such file")),
             ("lab hash a.old /mnt/gv0", ("/", "lab hash a", "a 0x5c2f3612")),
-            ("gluster volume heal gv0 info", ("/", "gluster volume heal gv0", "Launching heal operation")),
+            (
+                "gluster volume heal gv0 info",
+                ("/", "gluster volume heal gv0", "Launching heal operation"),
+            ),
             ("getfattr -n x -e hex /data/a", ("/data", "getfattr -d a", "")),
             ("lxc-attach -n web -- cat /mnt/a", ("/mnt", "cat a", "x")),
         ] {

@@ -34,21 +34,30 @@ pub type Vars = BTreeMap<String, String>;
 /// Picks a value for each variable. The same seed, lab and name give the same value; the order of declaration does not
 /// matter.
 pub fn pick(choices: &BTreeMap<String, Choice>, lab: &str, seed: u64) -> Vars {
-    choices.iter().map(|(name, choice)| (name.clone(), one(choice, mix(seed, &format!("{lab}/{name}"))))).collect()
+    choices
+        .iter()
+        .map(|(name, choice)| (name.clone(), one(choice, mix(seed, &format!("{lab}/{name}")))))
+        .collect()
 }
 
 fn one(choice: &Choice, dice: u64) -> String {
     match choice {
         Choice::Words(words) if words.is_empty() => String::new(),
-        Choice::Words(words) => words[usize::try_from(dice % words.len() as u64).unwrap_or(0)].clone(),
-        Choice::Range(Range { from, to }) => (from + dice % (to.saturating_sub(*from) + 1)).to_string(),
+        Choice::Words(words) => {
+            words[usize::try_from(dice % words.len() as u64).unwrap_or(0)].clone()
+        }
+        Choice::Range(Range { from, to }) => {
+            (from + dice % (to.saturating_sub(*from) + 1)).to_string()
+        }
     }
 }
 
 /// FNV-1a over the name, started from the seed, and SplitMix64's last mix.
 pub fn mix(seed: u64, name: &str) -> u64 {
     let start = seed ^ 0xcbf2_9ce4_8422_2325;
-    let hash = name.bytes().fold(start, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
+    let hash = name
+        .bytes()
+        .fold(start, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
     let mut z = hash.wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -68,7 +77,8 @@ mod tests {
         ];
         let choices = choices.into_iter().collect();
         assert_eq!(pick(&choices, "a", 7), pick(&choices, "a", 7));
-        let values: std::collections::BTreeSet<_> = (0..50).map(|seed| pick(&choices, "a", seed)).collect();
+        let values: std::collections::BTreeSet<_> =
+            (0..50).map(|seed| pick(&choices, "a", seed)).collect();
         assert!(values.len() > 30, "only {} different values for 50 students", values.len());
         assert!(values.iter().all(|v| (10..=99).contains(&v["value"].parse::<u64>().unwrap())));
     }

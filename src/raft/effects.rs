@@ -110,9 +110,13 @@ impl Effects {
 /// Why a client got no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unanswered {
-    #[error("CLUSTERDOWN no leader was elected while this waited; are a majority of the nodes up and connected?")]
+    #[error(
+        "CLUSTERDOWN no leader was elected while this waited; are a majority of the nodes up and connected?"
+    )]
     NoLeader,
-    #[error("CLUSTERDOWN {0}, who led, did not confirm the write in time; it may still be applied, or lost")]
+    #[error(
+        "CLUSTERDOWN {0}, who led, did not confirm the write in time; it may still be applied, or lost"
+    )]
     Unconfirmed(NodeName),
     #[error("CLUSTERDOWN {0}, who led, did not answer in time; try again")]
     Silent(NodeName),

@@ -75,7 +75,9 @@ impl Log {
 
     /// The entries from `from` to `to`, both included, as far as there are any.
     pub fn range(&self, from: Index, to: Index) -> impl DoubleEndedIterator<Item = &Entry> {
-        let offset = |index: Index| (index.saturating_sub(self.first_index()) as usize).min(self.entries.len());
+        let offset = |index: Index| {
+            (index.saturating_sub(self.first_index()) as usize).min(self.entries.len())
+        };
         let (from, to) = (offset(from), offset((to + 1).max(self.first_index())));
         self.entries.range(from..to.max(from))
     }

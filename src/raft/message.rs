@@ -225,7 +225,9 @@ impl std::fmt::Display for Rpc {
                 write!(f, ", lastLogIndex {last_log_index}, lastLogTerm {last_log_term}")
             }
             Rpc::RequestVoteReply { vote_granted, .. } => write!(f, ", voteGranted {vote_granted}"),
-            Rpc::AppendEntries { prev_log_index, prev_log_term, entries, leader_commit, .. } => {
+            Rpc::AppendEntries {
+                prev_log_index, prev_log_term, entries, leader_commit, ..
+            } => {
                 write!(f, ", prevLogIndex {prev_log_index}, prevLogTerm {prev_log_term}")?;
                 match &entries[..] {
                     [] => write!(f, ", no entries")?,
@@ -237,12 +239,30 @@ impl std::fmt::Display for Rpc {
             Rpc::AppendEntriesReply { outcome: AppendOutcome::Matched(index), .. } => {
                 write!(f, ", success, match {index}")
             }
-            Rpc::AppendEntriesReply { outcome: AppendOutcome::Refused { prev_log_index, hint }, .. } => {
+            Rpc::AppendEntriesReply {
+                outcome: AppendOutcome::Refused { prev_log_index, hint },
+                ..
+            } => {
                 write!(f, ", refused at {prev_log_index}, try {hint}")
             }
-            Rpc::InstallSnapshot { last_included_index, last_included_term, offset, data, done, .. } => {
-                write!(f, ", lastIncludedIndex {last_included_index}, lastIncludedTerm {last_included_term}")?;
-                write!(f, ", bytes {offset}–{}{}", offset + data.len() as u64, if *done { ", done" } else { "" })
+            Rpc::InstallSnapshot {
+                last_included_index,
+                last_included_term,
+                offset,
+                data,
+                done,
+                ..
+            } => {
+                write!(
+                    f,
+                    ", lastIncludedIndex {last_included_index}, lastIncludedTerm {last_included_term}"
+                )?;
+                write!(
+                    f,
+                    ", bytes {offset}–{}{}",
+                    offset + data.len() as u64,
+                    if *done { ", done" } else { "" }
+                )
             }
             Rpc::InstallSnapshotReply { last_included_index, received, installed, .. } => {
                 write!(f, ", lastIncludedIndex {last_included_index}, has {received} bytes")?;

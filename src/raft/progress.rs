@@ -40,7 +40,12 @@ pub struct Progress {
 impl Progress {
     /// As a new leader begins: nextIndex one past its last entry, matchIndex 0.
     pub fn new(last_index: Index) -> Self {
-        Self { next_index: last_index + 1, match_index: 0, mode: Mode::Probe { asked: false }, round: 0 }
+        Self {
+            next_index: last_index + 1,
+            match_index: 0,
+            mode: Mode::Probe { asked: false },
+            round: 0,
+        }
     }
 
     /// Whether a message with entries may be sent now.
@@ -94,7 +99,8 @@ impl Progress {
             Mode::Snapshot { .. } => true,
         };
         if !late {
-            self.next_index = hint.clamp(self.match_index + 1, prev_log_index.max(self.match_index + 1));
+            self.next_index =
+                hint.clamp(self.match_index + 1, prev_log_index.max(self.match_index + 1));
             self.mode = Mode::Probe { asked: false };
         }
     }

@@ -125,7 +125,9 @@ impl Replica {
             Message::Rpc(rpc) => effects = self.node.step(from, rpc),
             Message::Forward(requests) => self.lead(from, requests, &mut effects),
             Message::ForwardReply(replies) => {
-                replies.into_iter().for_each(|(id, reply)| self.answer(id, Ok(reply), &mut effects));
+                replies
+                    .into_iter()
+                    .for_each(|(id, reply)| self.answer(id, Ok(reply), &mut effects));
             }
         }
         self.finish(leader, effects)
@@ -147,7 +149,8 @@ impl Replica {
         let ids = requests.iter().map(|request| request.id).collect();
         for request in requests {
             self.tell_asked(&request, &mut effects);
-            self.waiting.insert(request.id, Waiting { request, since: self.now, sent: self.now, to: None });
+            self.waiting
+                .insert(request.id, Waiting { request, since: self.now, sent: self.now, to: None });
         }
         self.dispatch(ids, &mut effects);
         self.finish(leader, effects)
@@ -156,7 +159,8 @@ impl Replica {
     /// A client is gone: nobody waits for its answers.
     pub fn forget(&mut self, client: super::message::ClientId) {
         let serial = |serial| RequestId { client, serial };
-        let gone: Vec<RequestId> = self.waiting.range(serial(0)..=serial(u64::MAX)).map(|(id, _)| *id).collect();
+        let gone: Vec<RequestId> =
+            self.waiting.range(serial(0)..=serial(u64::MAX)).map(|(id, _)| *id).collect();
         gone.iter().for_each(|id| drop(self.waiting.remove(id)));
     }
 
@@ -180,7 +184,9 @@ impl Replica {
 
     /// Gets requests of own clients to the leader. Without one they wait for it.
     fn dispatch(&mut self, ids: Vec<RequestId>, effects: &mut Effects) {
-        let Some((leader, term)) = self.current_leader().filter(|_| !ids.is_empty()) else { return };
+        let Some((leader, term)) = self.current_leader().filter(|_| !ids.is_empty()) else {
+            return;
+        };
         let mut requests = Vec::with_capacity(ids.len());
         for id in ids {
             if let Some(waiting) = self.waiting.get_mut(&id) {
@@ -191,7 +197,8 @@ impl Replica {
         if leader == *self.node.name() {
             self.lead(&leader, requests, effects);
         } else {
-            let message = |requests| Outgoing { to: leader.clone(), message: Message::Forward(requests) };
+            let message =
+                |requests| Outgoing { to: leader.clone(), message: Message::Forward(requests) };
             // If one request of a client were lost, its later ones must not come first.
             let same_client = |a: &ClientRequest, b: &ClientRequest| a.id.client == b.id.client;
             let size = |request: &ClientRequest| 48 + request.command.size();
@@ -208,7 +215,9 @@ impl Replica {
         let (mut writes, mut reads) = (Vec::new(), Vec::new());
         for ClientRequest { id, settled, command } in requests {
             match command {
-                Command::Write(command) => writes.extend(self.admit(from, Request { id, settled, command }, effects)),
+                Command::Write(command) => {
+                    writes.extend(self.admit(from, Request { id, settled, command }, effects))
+                }
                 Command::Get(key) => {
                     self.next_read += 1;
                     self.reads.insert(self.next_read, (from.into(), id, key));
@@ -253,7 +262,9 @@ impl Replica {
         let mut remote: BTreeMap<NodeName, Vec<(RequestId, Reply)>> = BTreeMap::new();
         for entry in std::mem::take(&mut effects.apply) {
             let Some((id, reply)) = self.apply(&entry) else { continue };
-            if let Some(origin) = self.forwarded.remove(&id).filter(|origin| origin != self.node.name()) {
+            if let Some(origin) =
+                self.forwarded.remove(&id).filter(|origin| origin != self.node.name())
+            {
                 remote.entry(origin).or_default().push((id, reply));
             } else {
                 self.answer(id, Ok(reply), effects);
@@ -279,7 +290,8 @@ impl Replica {
             self.due = self.taken.take();
         }
         if entry.index.is_multiple_of(every) {
-            let data = postcard::to_stdvec(&self.machine).expect("a state machine always encodes").into();
+            let data =
+                postcard::to_stdvec(&self.machine).expect("a state machine always encodes").into();
             self.taken = Some(Snapshot { index: entry.index, term: entry.term, data });
         }
         reply
@@ -299,11 +311,18 @@ impl Replica {
             let name = self.node.name();
             let fitting = |(id, reply): (RequestId, Reply)| match reply.size() {
                 size if size <= MESSAGE_BYTES => (id, reply),
-                _ => (id, Reply::Error(format!("ERR the answer is too large to be forwarded; ask {name} itself"))),
+                _ => (
+                    id,
+                    Reply::Error(format!(
+                        "ERR the answer is too large to be forwarded; ask {name} itself"
+                    )),
+                ),
             };
             let replies = replies.into_iter().map(fitting).collect();
             for portion in portions(replies, |(_, reply)| reply.size(), |_, _| false) {
-                effects.send.push(Outgoing { to: origin.into(), message: Message::ForwardReply(portion) });
+                effects
+                    .send
+                    .push(Outgoing { to: origin.into(), message: Message::ForwardReply(portion) });
             }
         }
     }
@@ -321,7 +340,9 @@ impl Replica {
 
     /// Those who waited too long are told so.
     fn give_up(&mut self, effects: &mut Effects) {
-        let late = |(id, w): (&RequestId, &Waiting)| (self.now - w.since >= self.client_timeout).then_some(*id);
+        let late = |(id, w): (&RequestId, &Waiting)| {
+            (self.now - w.since >= self.client_timeout).then_some(*id)
+        };
         let late: Vec<RequestId> = self.waiting.iter().filter_map(late).collect();
         for id in late {
             let waiting = &self.waiting[&id];
@@ -346,7 +367,8 @@ impl Replica {
 
     fn tell_asked(&self, request: &ClientRequest, effects: &mut Effects) {
         if self.watched {
-            let forwarded_to = self.node.leader().filter(|leader| *leader != self.node.name()).cloned();
+            let forwarded_to =
+                self.node.leader().filter(|leader| *leader != self.node.name()).cloned();
             let (request, text) = (request.id.to_string(), request.command.to_string());
             effects.events.push(RaftEvent::Asked { request, text, forwarded_to });
         }
@@ -354,12 +376,19 @@ impl Replica {
 }
 
 /// Cuts what is to be sent into messages of bounded size, but not between items that belong together.
-fn portions<T>(items: Vec<T>, size: impl Fn(&T) -> usize, together: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
+fn portions<T>(
+    items: Vec<T>,
+    size: impl Fn(&T) -> usize,
+    together: impl Fn(&T, &T) -> bool,
+) -> Vec<Vec<T>> {
     let (mut portions, mut bytes): (Vec<Vec<T>>, usize) = (Vec::new(), 0);
     for item in items {
         bytes += size(&item);
         match portions.last_mut() {
-            Some(last) if bytes <= MESSAGE_BYTES || last.last().is_some_and(|before| together(before, &item)) => {
+            Some(last)
+                if bytes <= MESSAGE_BYTES
+                    || last.last().is_some_and(|before| together(before, &item)) =>
+            {
                 last.push(item);
             }
             _ => {
@@ -373,12 +402,15 @@ fn portions<T>(items: Vec<T>, size: impl Fn(&T) -> usize, together: impl Fn(&T, 
 
 /// A snapshot that cannot be read.
 #[derive(Debug, thiserror::Error)]
-#[error("the snapshot at index {index} cannot be read: {reason}; was it written by another version?")]
+#[error(
+    "the snapshot at index {index} cannot be read: {reason}; was it written by another version?"
+)]
 pub struct BadSnapshot {
     index: Index,
     reason: postcard::Error,
 }
 
 fn restore(snapshot: &Snapshot) -> Result<Machine, BadSnapshot> {
-    postcard::from_bytes(&snapshot.data).map_err(|reason| BadSnapshot { index: snapshot.index, reason })
+    postcard::from_bytes(&snapshot.data)
+        .map_err(|reason| BadSnapshot { index: snapshot.index, reason })
 }

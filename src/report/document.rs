@@ -109,22 +109,30 @@ fn lab_part(hand_in: &HandIn, lab: &Arc<Lab>, lang: Lang, texts: &Texts) -> LabP
     let record = record(hand_in, lab);
     let begun = |i: &usize| {
         let step = &lab.steps[*i].id;
-        record.steps.get(step).is_some_and(|step| step.state != State::New) || hand_in.is_edited(&lab.id, step)
+        record.steps.get(step).is_some_and(|step| step.state != State::New)
+            || hand_in.is_edited(&lab.id, step)
     };
     let (begun, open): (Vec<usize>, Vec<usize>) = (0..lab.steps.len()).partition(begun);
     let view = |i: usize| {
         let page = hand_in.page(&lab.id, &lab.steps[i].id);
         (page, view(lab, i, &record, page.map_or(hand_in.cover.student.seed, |page| page.seed)))
     };
-    let steps: Vec<_> =
-        begun.into_iter().map(view).map(|(page, view)| step_part(hand_in, page, &view, texts)).collect();
+    let steps: Vec<_> = begun
+        .into_iter()
+        .map(view)
+        .map(|(page, view)| step_part(hand_in, page, &view, texts))
+        .collect();
     LabPart {
         title: lab.title.get(lang).into(),
         // Of what nobody began nothing is asked.
         explain: if steps.is_empty() { String::new() } else { lab.explain.get(lang).into() },
         words: hand_in.cover.words.get(&lab.id).cloned().unwrap_or_default(),
         tenths: (sum(steps.iter().map(|step| step.tenths)).0, lab.points() * 10),
-        open: open.into_iter().filter(|_| !steps.is_empty()).map(|i| view(i).1.title(lang)).collect(),
+        open: open
+            .into_iter()
+            .filter(|_| !steps.is_empty())
+            .map(|i| view(i).1.title(lang))
+            .collect(),
         of: lab.steps.len(),
         steps,
     }
@@ -155,7 +163,9 @@ pub(super) fn view(lab: &Arc<Lab>, step: usize, record: &Record, seed: u64) -> V
 /// What the checks found that passed; a question speaks for itself.
 fn found(view: &View, lang: Lang) -> Vec<String> {
     let checks = view.step().checks.iter().zip(view.probes(lang));
-    let found = checks.filter(|(check, probe)| probe.passed == Some(true) && !matches!(check.kind, Kind::Predicted(_)));
+    let found = checks.filter(|(check, probe)| {
+        probe.passed == Some(true) && !matches!(check.kind, Kind::Predicted(_))
+    });
     found.map(|(_, probe)| probe.hoped).collect()
 }
 
@@ -166,13 +176,21 @@ fn asked(question: QuestionLine, texts: &Texts) -> Option<Asked> {
         Outcome::NotYet(_) => ("not-yet", "report-said", Some("report-not-yet"), None),
         Outcome::AsSaid(out) if out.looked_up => ("looked-up", "report-looked-up", None, Some(out)),
         Outcome::AsSaid(out) => ("as-said", "report-as-said", None, Some(out)),
-        Outcome::Otherwise(out) if out.looked_up => ("otherwise", "report-looked-up", Some("report-was"), Some(out)),
+        Outcome::Otherwise(out) if out.looked_up => {
+            ("otherwise", "report-looked-up", Some("report-was"), Some(out))
+        }
         Outcome::Otherwise(out) => ("otherwise", "report-said", Some("report-was"), Some(out)),
     };
-    let words = question.choices.into_iter().find(|(choice, _)| *choice == chosen).map_or(chosen, |(_, words)| words);
+    let words = question
+        .choices
+        .into_iter()
+        .find(|(choice, _)| *choice == chosen)
+        .map_or(chosen, |(_, words)| words);
     // Why it is so is told when it has come out.
     let (truth, because) = out.map(|out| (out.truth, question.because)).unwrap_or_default();
-    let said = std::iter::once((texts.get(said), words)).chain(was.map(|was| (texts.get(was), truth))).collect();
+    let said = std::iter::once((texts.get(said), words))
+        .chain(was.map(|was| (texts.get(was), truth)))
+        .collect();
     Some(Asked { ask: question.ask, stands, said, because })
 }
 
@@ -182,7 +200,10 @@ fn step_part(hand_in: &HandIn, page: Option<&Page>, view: &View, texts: &Texts) 
     let evidence = page.map(|page| &page.evidence);
     let about = view.lab.picture;
     let mut story = evidence.map(|e| story::sentences(e, texts)).unwrap_or_default();
-    let before = view.lab.steps[..view.at].iter().rev().find_map(|step| hand_in.page(&view.lab.id, &step.id));
+    let before = view.lab.steps[..view.at]
+        .iter()
+        .rev()
+        .find_map(|step| hand_in.page(&view.lab.id, &step.id));
     if let (Some(before), Some(evidence)) = (before, evidence)
         && !story.is_empty()
         && story::is_new_cluster(evidence, &before.evidence)
@@ -199,7 +220,11 @@ fn step_part(hand_in: &HandIn, page: Option<&Page>, view: &View, texts: &Texts) 
         standing,
         record: page.map(|page| page.record.clone()).unwrap_or_default(),
         typed: evidence.map(|e| story::typed(&e.events, texts)).unwrap_or_default(),
-        asked: view.questions(lang).into_iter().filter_map(|question| asked(question, texts)).collect(),
+        asked: view
+            .questions(lang)
+            .into_iter()
+            .filter_map(|question| asked(question, texts))
+            .collect(),
         story,
         pictures: evidence.map(|e| pictures::of(e, about, texts)).unwrap_or_default(),
     }

@@ -140,7 +140,8 @@ impl Doubt {
 impl Grade {
     /// Whether anything of the lab was handed in.
     pub fn has(&self, lab: &str) -> bool {
-        self.words.contains_key(lab) || self.steps.iter().any(|step| step.lab == lab && step.status != "open")
+        self.words.contains_key(lab)
+            || self.steps.iter().any(|step| step.lab == lab && step.status != "open")
     }
 
     /// Name and number, as far as they are known.
@@ -173,28 +174,40 @@ pub fn grade(file: &str, bytes: &[u8], course: &Course, key: &str, texts: &Texts
     let checksum = crc.sum();
     let hand_in = match HandIn::open(bytes) {
         Ok(hand_in) => hand_in,
-        Err(why) => return Grade { checksum, holds: checksums(bytes), ..unreadable(file, &texts.get(why)) },
+        Err(why) => {
+            return Grade { checksum, holds: checksums(bytes), ..unreadable(file, &texts.get(why)) };
+        }
     };
     let lang = texts.lang();
     let student = &hand_in.cover.student;
     let (steps, ask) = (steps(&hand_in, course, texts), ask(&hand_in, course, texts));
     let own = seed_of(key, &student.number);
     let run = |page: &Page| {
-        let gaps = page.evidence.events.windows(2).map(|pair| pair[1].at.abs_diff(pair[0].at)).collect::<Vec<_>>();
+        let gaps = page
+            .evidence
+            .events
+            .windows(2)
+            .map(|pair| pair[1].at.abs_diff(pair[0].at))
+            .collect::<Vec<_>>();
         // A few could be alike by chance.
-        let told = if gaps.len() < FEW { format!("{file} {}", page.step) } else { format!("{gaps:?}") };
+        let told =
+            if gaps.len() < FEW { format!("{file} {}", page.step) } else { format!("{gaps:?}") };
         let lab = course.lab(&page.lab)?.title.get(lang).into();
         Some(Run { rhythm: vars::mix(0, &told), seed: page.seed, is_own: page.seed == own, lab })
     };
     let refuted = steps.iter().filter(|step| step.status == "refuted").count();
     // Also where a step that was passed is no more, or has another name.
     let is_changed = |lab: &&Arc<Lab>| {
-        let is_gone = |page: &Page| page.lab == lab.id && lab.steps.iter().all(|step| step.id != page.step);
-        steps.iter().any(|step| step.lab == lab.id && step.status == "edition") || hand_in.pages.iter().any(is_gone)
+        let is_gone =
+            |page: &Page| page.lab == lab.id && lab.steps.iter().all(|step| step.id != page.step);
+        steps.iter().any(|step| step.lab == lab.id && step.status == "edition")
+            || hand_in.pages.iter().any(is_gone)
     };
-    let changed: Vec<_> = course.labs.iter().filter(is_changed).map(|lab| lab.title.get(lang)).collect();
+    let changed: Vec<_> =
+        course.labs.iter().filter(is_changed).map(|lab| lab.title.get(lang)).collect();
     let is_set = |lab: &str| course.lab(lab).is_some();
-    let own_steps = hand_in.pages.iter().filter(|page| page.record.state == State::Passed && is_set(&page.lab));
+    let own_steps =
+        hand_in.pages.iter().filter(|page| page.record.state == State::Passed && is_set(&page.lab));
     let first = own_steps.filter_map(|page| page.record.passed_at).min();
     let old = first.filter(|passed| passed.saturating_add(LONG) < hand_in.cover.made);
     let doubts = [
@@ -238,13 +251,19 @@ fn steps(hand_in: &HandIn, course: &Course, texts: &Texts) -> Vec<Step> {
         let standing = points::standing(hand_in, lab, step);
         let page = hand_in.page(&lab.id, &step.id);
         let tenths = points::tenths(&standing, step, page);
-        let saw = if let Standing::Refuted(found) = &standing { Some(lab.say(step, &found.saw, lang)) } else { None };
+        let saw = if let Standing::Refuted(found) = &standing {
+            Some(lab.say(step, &found.saw, lang))
+        } else {
+            None
+        };
         let record = page.map(|page| &page.record).filter(|_| standing.is_passed());
         let why = [
             texts.find(&format!("grade-{}", standing.name())),
             saw,
             record.filter(|record| record.was_shown).map(|_| texts.get("report-was-shown")),
-            record.filter(|record| record.hints > 0).map(|of| texts.with("report-hints", &[("n", of.hints.into())])),
+            record
+                .filter(|record| record.hints > 0)
+                .map(|of| texts.with("report-hints", &[("n", of.hints.into())])),
         ];
         let why = why.into_iter().flatten().collect::<Vec<_>>().join(&texts.get("report-between"));
         Step {
@@ -274,7 +293,10 @@ fn ask(hand_in: &HandIn, course: &Course, texts: &Texts) -> Vec<Ask> {
         let (Outcome::AsSaid(out) | Outcome::Otherwise(out)) = question.outcome else { continue };
         let is_own = own.values().any(|value| question.ask.contains(value));
         let blanks = [("step", view.title(texts.lang()).into()), ("ask", question.ask.into())];
-        let ask = Ask { ask: texts.with("ask-why", &blanks), truth: format!("{} · {}", out.truth, question.because) };
+        let ask = Ask {
+            ask: texts.with("ask-why", &blanks),
+            truth: format!("{} · {}", out.truth, question.because),
+        };
         asked.push((!is_own, vars::mix(hand_in.cover.student.seed, &ask.ask), &page.lab, ask));
     }
     asked.sort_by_key(|(is_common, drawn, ..)| (*is_common, *drawn));

@@ -100,7 +100,8 @@ fn page_seal(page: &[u8], packed: &[u8]) -> String {
 pub fn checksums(zip: &[u8]) -> Vec<u32> {
     let checksum = |at: usize| {
         let length = zip.get(at + 28..at + 30)?;
-        let name = zip.get(at + 46..)?.get(..usize::from(u16::from_le_bytes([length[0], length[1]])))?;
+        let name =
+            zip.get(at + 46..)?.get(..usize::from(u16::from_le_bytes([length[0], length[1]])))?;
         let is_one = !String::from_utf8_lossy(name).split('/').any(is_litter);
         is_one.then(|| u32::from_le_bytes([zip[at + 16], zip[at + 17], zip[at + 18], zip[at + 19]]))
     };
@@ -118,7 +119,8 @@ pub fn is_litter(name: &str) -> bool {
 impl HandIn {
     /// The hand-in in a file.
     pub fn open(file: &[u8]) -> Result<Self, Unreadable> {
-        let find = |mark: &str| file.windows(mark.len()).rposition(|window| window == mark.as_bytes());
+        let find =
+            |mark: &str| file.windows(mark.len()).rposition(|window| window == mark.as_bytes());
         // An office document is a zip too.
         let is_packed = ARCHIVES.iter().any(|begin| file.starts_with(begin))
             && !file.get(30..).is_some_and(|name| name.starts_with(b"[Content_Types].xml"));
@@ -134,7 +136,8 @@ impl HandIn {
         let read = GzDecoder::new(&bytes[..]).take(MOST + 1).read_to_string(&mut text);
         match read.map_err(|_| DAMAGED)? as u64 {
             0..=MOST => {
-                let is_rewritten = !packed[end + 1..].starts_with(page_seal(&file[..at], &packed[..end]).as_bytes());
+                let is_rewritten = !packed[end + 1..]
+                    .starts_with(page_seal(&file[..at], &packed[..end]).as_bytes());
                 let hand_in = Self::read(&text)?;
                 let says = hand_in.is_of_another(&String::from_utf8_lossy(&file[..at]));
                 Ok(Self { is_rewritten, says, ..hand_in })
@@ -153,7 +156,8 @@ impl HandIn {
             None => return Err(DAMAGED),
         };
         let cover = serde_json::from_slice(cover.as_bytes()).map_err(|_| DAMAGED)?;
-        let mut hand_in = Self { cover, broken, seal: sealed_log::last_seal(text).into(), ..Self::default() };
+        let mut hand_in =
+            Self { cover, broken, seal: sealed_log::last_seal(text).into(), ..Self::default() };
         for line in lines {
             match line {
                 Err(json) => hand_in.broken.push(serde_json::from_str(json).unwrap_or_default()),
@@ -171,10 +175,11 @@ impl HandIn {
 
     /// The name and number at the head of the page, if they are others than the cover's.
     fn is_of_another(&self, page: &str) -> Option<String> {
-        let fields = page.split("<dd>").skip(1).filter_map(|rest| Some(rest.split_once("</dd>")?.0)).take(2);
+        let fields =
+            page.split("<dd>").skip(1).filter_map(|rest| Some(rest.split_once("</dd>")?.0)).take(2);
         let (says, student) = (fields.collect::<Vec<_>>(), &self.cover.student);
-        let is =
-            [&student.name, &student.number].map(|field| if field.is_empty() { "—".into() } else { escaped(field) });
+        let is = [&student.name, &student.number]
+            .map(|field| if field.is_empty() { "—".into() } else { escaped(field) });
         (says.len() == 2 && says != is).then(|| says.join(" "))
     }
 
@@ -188,7 +193,8 @@ impl HandIn {
     pub fn with_other_values(&self) -> BTreeSet<&str> {
         let own = self.cover.student.seed;
         let is_begun = |record: &Record| record.steps.values().any(|step| step.state != State::New);
-        let begun = self.cover.labs.values().filter(|record| record.seed != Some(own) && is_begun(record));
+        let begun =
+            self.cover.labs.values().filter(|record| record.seed != Some(own) && is_begun(record));
         let passed = self.pages.iter().filter(|page| page.seed != own);
         begun.map(|record| &*record.lab).chain(passed.map(|page| &*page.lab)).collect()
     }

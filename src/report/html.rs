@@ -41,7 +41,8 @@ fn markdown(source: &str) -> Html {
     let events = Parser::new_ext(&source, Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH);
     let harmless = events.filter_map(|event| match event {
         Event::Html(raw) | Event::InlineHtml(raw) => Some(Event::Text(raw)),
-        Event::Start(Tag::Link { .. } | Tag::Image { .. }) | Event::End(TagEnd::Link | TagEnd::Image) => None,
+        Event::Start(Tag::Link { .. } | Tag::Image { .. })
+        | Event::End(TagEnd::Link | TagEnd::Image) => None,
         event => Some(event),
     });
     let mut out = String::new();
@@ -53,8 +54,10 @@ fn markdown(source: &str) -> Html {
 fn joined(source: &str) -> String {
     let is_wide = |c: char| c.width() == Some(2);
     source.lines().fold(String::new(), |text, line| {
-        let (last, next) =
-            (text.trim_end_matches(['*', '`']).chars().next_back(), line.trim_start_matches('`').chars().next());
+        let (last, next) = (
+            text.trim_end_matches(['*', '`']).chars().next_back(),
+            line.trim_start_matches('`').chars().next(),
+        );
         let is_one = last.zip(next).is_some_and(|(last, next)| {
             is_wide(last) && (is_wide(next) || !last.is_alphanumeric() && next.is_alphabetic())
         });
@@ -73,9 +76,15 @@ fn tag(kind: &str, inside: impl IntoIterator<Item = Html>) -> Html {
 }
 
 fn asked(asked: &Asked) -> Html {
-    let said = asked.said.iter().flat_map(|(label, said)| [tag("b", [text(label)]), tag("span", [text(said)])]);
-    let inside =
-        [tag("div.ask", [markdown(&asked.ask)]), tag("p", said), tag("div.because", [markdown(&asked.because)])];
+    let said = asked
+        .said
+        .iter()
+        .flat_map(|(label, said)| [tag("b", [text(label)]), tag("span", [text(said)])]);
+    let inside = [
+        tag("div.ask", [markdown(&asked.ask)]),
+        tag("p", said),
+        tag("div.because", [markdown(&asked.because)]),
+    ];
     tag(&format!("div.question.{}", asked.stands), inside)
 }
 
@@ -84,7 +93,14 @@ pub fn html(hand_in: &HandIn, paper: &Paper, texts: &Texts) -> String {
     let mut writer = Writer { texts, palette: Palette::default(), offset: hand_in.cover.offset };
     let body: Html = [writer.head(paper), writer.contents(paper)]
         .into_iter()
-        .chain(paper.parts.iter().enumerate().map(|(i, part)| writer.part(i + 1, part)).collect::<Vec<_>>())
+        .chain(
+            paper
+                .parts
+                .iter()
+                .enumerate()
+                .map(|(i, part)| writer.part(i + 1, part))
+                .collect::<Vec<_>>(),
+        )
         .chain([writer.foot(hand_in)])
         .collect();
     let title = escaped(&texts.get("report-title"));
@@ -119,8 +135,13 @@ impl Writer<'_> {
     }
 
     fn head(&self, paper: &Paper) -> Html {
-        let row = |(label, value): &(String, String)| tag("div", [tag("dt", [text(label)]), tag("dd", [text(value)])]);
-        tag("header", [tag("h1", [self.say("report-title")]), tag("dl", paper.head.iter().map(row))])
+        let row = |(label, value): &(String, String)| {
+            tag("div", [tag("dt", [text(label)]), tag("dd", [text(value)])])
+        };
+        tag(
+            "header",
+            [tag("h1", [self.say("report-title")]), tag("dl", paper.head.iter().map(row))],
+        )
     }
 
     fn contents(&self, paper: &Paper) -> Html {
@@ -132,7 +153,10 @@ impl Writer<'_> {
             let passed = lab.steps.iter().filter(|step| step.standing.is_passed()).count();
             let steps = match passed {
                 0 if lab.steps.is_empty() => self.say("report-not-attempted"),
-                _ => self.with("report-steps", &[("done", &passed.to_string()), ("of", &lab.of.to_string())]),
+                _ => self.with(
+                    "report-steps",
+                    &[("done", &passed.to_string()), ("of", &lab.of.to_string())],
+                ),
             };
             let cells = [text(&number), text(&lab.title), steps, text(&points(lab.tenths))];
             tag("tr", cells.map(|cell| tag("td", [cell])))
@@ -173,16 +197,32 @@ impl Writer<'_> {
             0 => Html::default(),
             n => tag("span", [text(&self.texts.with("report-hints", &[("n", n.into())]))]),
         };
-        let shown = if step.record.was_shown { tag("span", [self.say("report-was-shown")]) } else { Html::default() };
+        let shown = if step.record.was_shown {
+            tag("span", [self.say("report-was-shown")])
+        } else {
+            Html::default()
+        };
         let points = tag("span", [text(&points(step.tenths))]);
-        let line =
-            [tag("b", [self.say(&format!("report-{stands}"))]), points, tag("time", [text(&when)]), hints, shown];
-        let mut inside = vec![tag("h4", [text(&step.title)]), tag(&format!("p.line.{stands}"), line)];
+        let line = [
+            tag("b", [self.say(&format!("report-{stands}"))]),
+            points,
+            tag("time", [text(&when)]),
+            hints,
+            shown,
+        ];
+        let mut inside =
+            vec![tag("h4", [text(&step.title)]), tag(&format!("p.line.{stands}"), line)];
         inside.extend((!step.typed.is_empty()).then(|| self.typed(&step.typed)));
         inside.extend(step.asked.iter().map(asked));
         inside.extend((!step.story.is_empty()).then(|| self.story(&step.story)));
-        inside.extend(step.pictures.iter().map(|picture| self.picture(picture)).collect::<Vec<_>>());
-        let found = || tag(&format!("ul.found.{stands}"), step.found.iter().map(|found| tag("li", [markdown(found)])));
+        inside
+            .extend(step.pictures.iter().map(|picture| self.picture(picture)).collect::<Vec<_>>());
+        let found = || {
+            tag(
+                &format!("ul.found.{stands}"),
+                step.found.iter().map(|found| tag("li", [markdown(found)])),
+            )
+        };
         inside.extend((!step.found.is_empty()).then(found));
         tag("article", inside)
     }
@@ -191,7 +231,8 @@ impl Writer<'_> {
         let one = |typed: &Typed| {
             let output = clipped(&typed.output, self.texts);
             let is_wide = output.lines().any(|line| line.width() > WIDE);
-            let output = (!output.is_empty()).then(|| tag(if is_wide { "samp.wide" } else { "samp" }, [text(&output)]));
+            let output = (!output.is_empty())
+                .then(|| tag(if is_wide { "samp.wide" } else { "samp" }, [text(&output)]));
             let line = [tag("b", [text(&typed.prompt)]), tag("kbd", [text(&typed.line)])];
             tag("div.run", line.into_iter().chain(output))
         };
@@ -201,7 +242,10 @@ impl Writer<'_> {
     fn story(&self, story: &[Sentence]) -> Html {
         let row = |sentence: &Sentence| {
             let after = format!("{}:{:02}", sentence.after / 60, sentence.after % 60);
-            tag("tr", [after.as_str(), &sentence.who, &sentence.what].map(|cell| tag("td", [text(cell)])))
+            tag(
+                "tr",
+                [after.as_str(), &sentence.who, &sentence.what].map(|cell| tag("td", [text(cell)])),
+            )
         };
         tag("table.story", story.iter().map(row))
     }

@@ -32,8 +32,11 @@ fn lab(lab: &LabPart, texts: &Texts) -> String {
     }
     lab.steps.iter().for_each(|part| out += &step(part, texts));
     if lab.steps.len() < lab.of {
-        out +=
-            &format!("\n**{}** {}\n", texts.get("report-not-attempted"), lab.open.join(&texts.get("report-between")));
+        out += &format!(
+            "\n**{}** {}\n",
+            texts.get("report-not-attempted"),
+            lab.open.join(&texts.get("report-between"))
+        );
     }
     out
 }
@@ -72,7 +75,13 @@ fn asked(Asked { ask, said, .. }: &Asked) -> String {
 }
 
 fn sentence(sentence: &Sentence) -> String {
-    format!("{:>3}:{:02}  {:<10}  {}\n", sentence.after / 60, sentence.after % 60, sentence.who, sentence.what)
+    format!(
+        "{:>3}:{:02}  {:<10}  {}\n",
+        sentence.after / 60,
+        sentence.after % 60,
+        sentence.who,
+        sentence.what
+    )
 }
 
 /// The picture's own characters.
@@ -81,12 +90,18 @@ fn drawn(picture: &Picture) -> String {
     let row = |cells: &[ratatui::buffer::Cell]| {
         let mut wide = 0;
         let symbols = cells.iter().filter(|cell| {
-            let hidden = std::mem::replace(&mut wide, unicode_width::UnicodeWidthStr::width(cell.symbol())) > 1;
+            let hidden =
+                std::mem::replace(&mut wide, unicode_width::UnicodeWidthStr::width(cell.symbol()))
+                    > 1;
             !hidden
         });
         symbols.map(ratatui::buffer::Cell::symbol).collect::<String>().trim_end().to_owned() + "\n"
     };
-    format!("\n{}\n{}", picture.caption, fenced(&picture.light.content.chunks(columns).map(row).collect::<String>()))
+    format!(
+        "\n{}\n{}",
+        picture.caption,
+        fenced(&picture.light.content.chunks(columns).map(row).collect::<String>())
+    )
 }
 
 fn quoted(text: &str) -> String {

@@ -34,7 +34,11 @@ const LINES: usize = 16;
 
 /// A text with what HTML would read as markup written out, and without what no page may hold.
 fn escaped(text: &str) -> String {
-    plain(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    plain(text)
+        .replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
 }
 
 /// The beginning of an output, without the margin that a wide table has, and how much more there was.
@@ -43,10 +47,13 @@ fn clipped(output: &str, texts: &Texts) -> String {
     let lines = || output.lines().take(LINES);
     let margin = |line: &str| line.len() - line.trim_start_matches(' ').len();
     let margin = lines().filter(|line| !line.trim().is_empty()).map(margin).min().unwrap_or(0);
-    let shown = lines().map(|line| line.get(margin..).unwrap_or_default()).collect::<Vec<_>>().join("\n");
+    let shown =
+        lines().map(|line| line.get(margin..).unwrap_or_default()).collect::<Vec<_>>().join("\n");
     match more {
         0 => shown,
-        n => format!("{shown}\n{}", texts.with("report-more-lines", &[("n", FluentValue::from(n))])),
+        n => {
+            format!("{shown}\n{}", texts.with("report-more-lines", &[("n", FluentValue::from(n))]))
+        }
     }
 }
 

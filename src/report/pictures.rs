@@ -45,14 +45,21 @@ pub fn of(evidence: &Evidence, about: Option<About>, texts: &Texts) -> Vec<Pictu
                 Some(event) => {
                     let what = format!("{} · {}", event.who, describe(texts, &event).1);
                     let is_before = matches!(event.what, What::Raft(RaftEvent::Truncated { .. }));
-                    if is_before { texts.with("report-before", &[("what", what.into())]) } else { what }
+                    if is_before {
+                        texts.with("report-before", &[("what", what.into())])
+                    } else {
+                        what
+                    }
                 }
                 None => texts.get("report-end"),
             },
         })
     };
     let turns = story::turns(evidence, MOST, about != About::Cluster).into_iter();
-    turns.filter(|(_, event)| event.is_some() || about != About::Cluster).filter_map(picture).collect()
+    turns
+        .filter(|(_, event)| event.is_some() || about != About::Cluster)
+        .filter_map(picture)
+        .collect()
 }
 
 /// The picture without the empty rows at its end; nothing where the pane has but a line to say that there is nothing.

@@ -69,7 +69,9 @@ pub fn standing(hand_in: &HandIn, lab: &Lab, step: &Step) -> Standing {
 
 /// What a step gives, in tenths of a point.
 pub fn tenths(standing: &Standing, step: &Step, page: Option<&Page>) -> u32 {
-    let Some(record) = page.map(|page| &page.record).filter(|_| standing.is_passed()) else { return 0 };
+    let Some(record) = page.map(|page| &page.record).filter(|_| standing.is_passed()) else {
+        return 0;
+    };
     let most: u32 = if record.was_shown { 5 } else { 10 };
     step.points * most.saturating_sub(u32::try_from(record.hints).unwrap_or(u32::MAX))
 }

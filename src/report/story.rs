@@ -39,14 +39,22 @@ pub fn typed(events: &[Arc<Event>], texts: &Texts) -> Vec<Typed> {
     let one = |event: &Arc<Event>| match &event.what {
         What::Typed { line, folder, status, output, .. } => {
             let line = line.strip_prefix("clear;").unwrap_or(line).trim();
-            let again = if event.who == "check" { texts.get("report-typed-again") } else { String::new() };
+            let again =
+                if event.who == "check" { texts.get("report-typed-again") } else { String::new() };
             let host = folder.split_once(":/").map_or("", |(host, _)| host);
-            let (prompt, line, output) = (format!("{host}$"), format!("{line}{again}"), output.trim_end());
-            (!is_slip(&line, *status, output)).then(|| Typed { prompt, line, output: output.into() })
+            let (prompt, line, output) =
+                (format!("{host}$"), format!("{line}{again}"), output.trim_end());
+            (!is_slip(&line, *status, output)).then(|| Typed {
+                prompt,
+                line,
+                output: output.into(),
+            })
         }
-        What::Command { text, by, refused } if by == "screen" => {
-            Some(Typed { prompt: "$".into(), line: format!("lab {text}"), output: refused.clone().unwrap_or_default() })
-        }
+        What::Command { text, by, refused } if by == "screen" => Some(Typed {
+            prompt: "$".into(),
+            line: format!("lab {text}"),
+            output: refused.clone().unwrap_or_default(),
+        }),
         _ => None,
     };
     let mut typed: Vec<_> = events.iter().filter_map(one).collect();
@@ -74,8 +82,10 @@ pub fn sentences(evidence: &Evidence, texts: &Texts) -> Vec<Sentence> {
         let again = told.insert(by, what.clone()).as_ref() == Some(&what);
         (!again).then_some(Sentence { after, who, what })
     };
-    let mut story: Vec<_> =
-        lived(&evidence.events).filter(|event| is_telling(&event.what)).filter_map(sentence).collect();
+    let mut story: Vec<_> = lived(&evidence.events)
+        .filter(|event| is_telling(&event.what))
+        .filter_map(sentence)
+        .collect();
     if story.len() > MOST {
         let gap = Sentence { who: String::new(), what: "…".into(), ..story[MOST / 2].clone() };
         story.splice(MOST / 2..story.len() - MOST / 2, [gap]);
@@ -101,7 +111,10 @@ fn is_telling(what: &What) -> bool {
         // The first entry of a log is a leader's own.
         What::Raft(RaftEvent::Committed { index: 2.. }) => true,
         What::Raft(raft) => {
-            matches!(raft, RaftEvent::Truncated { .. } | RaftEvent::Vote { .. } | RaftEvent::Snapshot { .. })
+            matches!(
+                raft,
+                RaftEvent::Truncated { .. } | RaftEvent::Vote { .. } | RaftEvent::Snapshot { .. }
+            )
         }
         What::Union(union) => matches!(
             union,
@@ -112,10 +125,19 @@ fn is_telling(what: &What) -> bool {
                 | UnionEvent::MadeOpaque { .. }
         ),
         What::Volume(volume) => {
-            matches!(volume, VolumeEvent::Healed { .. } | VolumeEvent::SplitBrain { .. } | VolumeEvent::Placed { .. })
+            matches!(
+                volume,
+                VolumeEvent::Healed { .. }
+                    | VolumeEvent::SplitBrain { .. }
+                    | VolumeEvent::Placed { .. }
+            )
         }
-        What::Container(ContainerEvent::State { state, .. }) => !state.ends_with("ING") || state == "RUNNING",
-        What::Container(container) => matches!(container, ContainerEvent::Created { .. } | ContainerEvent::Destroyed),
+        What::Container(ContainerEvent::State { state, .. }) => {
+            !state.ends_with("ING") || state == "RUNNING"
+        }
+        What::Container(container) => {
+            matches!(container, ContainerEvent::Created { .. } | ContainerEvent::Destroyed)
+        }
         _ => false,
     }
 }
@@ -147,11 +169,15 @@ pub fn turns(evidence: &Evidence, most: usize, stored: bool) -> Vec<(World, Opti
     };
     last.sort_by_key(|(kind, _)| *kind >= RARE);
     let surplus = (last.len() + usize::from(stored)).saturating_sub(most);
-    let mut turns: BTreeMap<_, _> = last[surplus..].iter().map(|(_, at)| (seen(*at), Some(*at))).collect();
+    let mut turns: BTreeMap<_, _> =
+        last[surplus..].iter().map(|(_, at)| (seen(*at), Some(*at))).collect();
     if stored || turns.is_empty() {
         turns.insert(events.len(), None);
     }
-    turns.into_iter().map(|(seen, at)| (evidence.after(seen), at.map(|at| events[at].clone()))).collect()
+    turns
+        .into_iter()
+        .map(|(seen, at)| (evidence.after(seen), at.map(|at| events[at].clone())))
+        .collect()
 }
 
 /// From this kind on a turn is what few steps have.
@@ -167,7 +193,8 @@ fn turn(world: &World, event: &Event) -> Option<u8> {
         What::Raft(RaftEvent::Appended { entries }) if entries.iter().any(is_command) => Some(3),
         What::Raft(RaftEvent::Committed { index }) => {
             let node = world.raft.nodes.get(&event.who)?;
-            let mut news = node.log.iter().filter(|entry| (node.commit + 1..=*index).contains(&entry.index));
+            let mut news =
+                node.log.iter().filter(|entry| (node.commit + 1..=*index).contains(&entry.index));
             news.any(is_command).then_some(3)
         }
         What::Raft(RaftEvent::Truncated { .. }) => Some(RARE),

@@ -35,7 +35,11 @@ impl Palette {
                 css
             })
         };
-        format!("{}@media screen and (prefers-color-scheme:dark){{{}}}", rules(|p| p.0), rules(|p| p.1))
+        format!(
+            "{}@media screen and (prefers-color-scheme:dark){{{}}}",
+            rules(|p| p.0),
+            rules(|p| p.1)
+        )
     }
 }
 
@@ -51,7 +55,8 @@ pub fn svg(light: &Buffer, dark: &Buffer, about: &str, palette: &mut Palette) ->
     let (columns, rows) = (usize::from(light.area.width), usize::from(light.area.height));
     let size = (columns * CELL.0, rows * CELL.1);
     let about = escaped(about);
-    let mut svg = format!("<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{about}\">", size.0, size.1);
+    let mut svg =
+        format!("<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{about}\">", size.0, size.1);
     // What has the ground of the first cell is painted once.
     let ground = (colours(&light.content[0]).1, colours(&dark.content[0]).1);
     if ground.0 != Color::Reset {
@@ -104,30 +109,46 @@ fn runs<K: PartialEq>(
     })
 }
 
-fn grounds(svg: &mut String, cells: &[(Cell, Cell)], y: usize, whole: (Color, Color), palette: &mut Palette) {
+fn grounds(
+    svg: &mut String,
+    cells: &[(Cell, Cell)],
+    y: usize,
+    whole: (Color, Color),
+    palette: &mut Palette,
+) {
     for (from, to) in runs(cells, |(l, d)| (colours(l).1, colours(d).1)) {
         let (light, dark) = (colours(&cells[from].0).1, colours(&cells[from].1).1);
         if light != Color::Reset && (light, dark) != whole {
-            let (class, x, width) = (palette.class(light, dark), from * CELL.0, (to - from) * CELL.0);
+            let (class, x, width) =
+                (palette.class(light, dark), from * CELL.0, (to - from) * CELL.0);
             // A hair more than the cell, or the page shows through between the rows.
-            let _ = write!(svg, "<path class=\"c{class} f\" d=\"M{x} {y}h{width}v{}h-{width}z\"/>", CELL.1 + 1);
+            let _ = write!(
+                svg,
+                "<path class=\"c{class} f\" d=\"M{x} {y}h{width}v{}h-{width}z\"/>",
+                CELL.1 + 1
+            );
         }
     }
 }
 
 fn texts(svg: &mut String, cells: &[(Cell, Cell)], y: usize, palette: &mut Palette) {
-    let key =
-        |(l, d): &(Cell, Cell)| (colours(l).0, colours(d).0, l.modifier.contains(Modifier::BOLD), l.symbol() == " ");
+    let key = |(l, d): &(Cell, Cell)| {
+        (colours(l).0, colours(d).0, l.modifier.contains(Modifier::BOLD), l.symbol() == " ")
+    };
     for (from, to) in runs(cells, key) {
         let (light, dark) = &cells[from];
         if light.symbol() == " " {
             continue;
         }
         let class = palette.class(colours(light).0, colours(dark).0);
-        let text = escaped(&cells[from..to].iter().map(|(cell, _)| cell.symbol()).collect::<String>());
+        let text =
+            escaped(&cells[from..to].iter().map(|(cell, _)| cell.symbol()).collect::<String>());
         let bold = if light.modifier.contains(Modifier::BOLD) { " b" } else { "" };
         let (x, y, width) = (from * CELL.0, y + 13, (to - from) * CELL.0);
-        let _ = write!(svg, "<text class=\"c{class}{bold}\" x=\"{x}\" y=\"{y}\" textLength=\"{width}\">{text}</text>");
+        let _ = write!(
+            svg,
+            "<text class=\"c{class}{bold}\" x=\"{x}\" y=\"{y}\" textLength=\"{width}\">{text}</text>"
+        );
     }
 }
 
@@ -148,10 +169,14 @@ mod tests {
             buffer
         };
         let mut palette = Palette::default();
-        let drawing = svg(&drawn(Color::Rgb(1, 2, 3)), &drawn(Color::Rgb(9, 9, 9)), "a \"b\"", &mut palette);
+        let drawing =
+            svg(&drawn(Color::Rgb(1, 2, 3)), &drawn(Color::Rgb(9, 9, 9)), "a \"b\"", &mut palette);
         assert!(drawing.contains(">&lt;b&gt;节点</text>") && !drawing.contains("<b>"), "{drawing}");
         assert!(drawing.contains("aria-label=\"a &quot;b&quot;\""), "{drawing}");
         assert_eq!(drawing.matches("<text").count(), 1, "{drawing}");
-        assert_eq!(palette.css(), ".c0{--c:#010203}@media screen and (prefers-color-scheme:dark){.c0{--c:#090909}}");
+        assert_eq!(
+            palette.css(),
+            ".c0{--c:#010203}@media screen and (prefers-color-scheme:dark){.c0{--c:#090909}}"
+        );
     }
 }

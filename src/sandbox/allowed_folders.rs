@@ -12,11 +12,12 @@ use super::{Error, Result, While, world_folder};
 
 /// Parts of the system, and places that a world has of its own.
 const SYSTEM: &[&str] = &[
-    "bin", "boot", "dev", "etc", "home", "lib", "lib64", "opt", "proc", "root", "run", "sbin", "snap", "srv", "sys",
-    "tmp", "usr", "var", "var/tmp",
+    "bin", "boot", "dev", "etc", "home", "lib", "lib64", "opt", "proc", "root", "run", "sbin",
+    "snap", "srv", "sys", "tmp", "usr", "var", "var/tmp",
 ];
 /// Those of them in which nobody keeps a folder to work in.
-const CLOSED: &[&str] = &["bin", "boot", "dev", "etc", "lib", "lib64", "proc", "run", "sbin", "sys", "usr"];
+const CLOSED: &[&str] =
+    &["bin", "boot", "dev", "etc", "lib", "lib64", "proc", "run", "sbin", "sys", "usr"];
 
 /// The folder that a world may write to: this path without links. Who may not is told to `try_this`.
 pub fn to_write(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf> {
@@ -28,7 +29,11 @@ pub fn to_write(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf>
     let mut held = homes.into_iter().chain(mounts.filter(|mount| *mount != folder));
     let in_system = CLOSED.iter().any(|top| folder.starts_with(Path::new("/").join(top)));
     // What is put into a folder of PATH is a command outside.
-    if in_system || on_path().contains(&folder) || is_private || held.any(|held| held.starts_with(&folder)) {
+    if in_system
+        || on_path().contains(&folder)
+        || is_private
+        || held.any(|held| held.starts_with(&folder))
+    {
         return Err(refused(&folder, &try_this()));
     }
     Ok(folder)
@@ -37,7 +42,9 @@ pub fn to_write(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf>
 /// The folders of `PATH`, without links. An empty one means the folder that we are in.
 pub fn on_path() -> Vec<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path).filter_map(|folder| Path::new(".").join(folder).canonicalize().ok()).collect()
+    std::env::split_paths(&path)
+        .filter_map(|folder| Path::new(".").join(folder).canonicalize().ok())
+        .collect()
 }
 
 /// Whether the caller's home hides this folder, as it does settings and keys: `~/.ssh`.
@@ -53,7 +60,9 @@ fn hides(home: &Path, folder: &Path) -> bool {
 /// Whether nobody but the machine's root comes into `folder`. What root's world leaves there belongs to root: a program to which it
 /// gave capabilities would lend them to everybody.
 pub fn is_roots_alone(folder: &Path) -> Result<()> {
-    let closed = |dir: &Path| dir.metadata().is_ok_and(|found| found.uid() == 0 && found.mode() & 0o077 == 0);
+    let closed = |dir: &Path| {
+        dir.metadata().is_ok_and(|found| found.uid() == 0 && found.mode() & 0o077 == 0)
+    };
     let reason = "others can come here, and a program that root leaves could lend them its rights; start in a folder below one that only root can enter, such as /root";
     // Its own mode can be changed from inside.
     if folder.ancestors().skip(1).any(closed) { Ok(()) } else { Err(refused(folder, reason)) }
@@ -65,11 +74,14 @@ pub fn to_read(folder: &Path) -> Result<PathBuf> {
 }
 
 fn checked(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf> {
-    let folder = folder.canonicalize().when(|| format!("opening the folder {}", folder.display()))?;
+    let folder =
+        folder.canonicalize().when(|| format!("opening the folder {}", folder.display()))?;
     let worlds = world_folder::state_dir()?;
     let worlds = worlds.canonicalize().unwrap_or(worlds);
-    let system = SYSTEM.iter().map(|top| Path::new("/").join(top)).find(|top| top.starts_with(&folder));
-    let held = system.or_else(|| (worlds.starts_with(&folder) || folder.starts_with(&worlds)).then_some(worlds));
+    let system =
+        SYSTEM.iter().map(|top| Path::new("/").join(top)).find(|top| top.starts_with(&folder));
+    let held = system
+        .or_else(|| (worlds.starts_with(&folder) || folder.starts_with(&worlds)).then_some(worlds));
     match held {
         Some(_) => Err(refused(&folder, &try_this())),
         None if !folder.is_dir() => Err(refused(&folder, "it is no folder")),
@@ -84,6 +96,7 @@ fn refused(folder: &Path, reason: &str) -> Error {
 /// The caller's home, by the environment and by the table of users.
 fn homes() -> impl Iterator<Item = PathBuf> {
     let user = nix::unistd::User::from_uid(nix::unistd::getuid()).ok().flatten();
-    let homes = std::env::var_os("HOME").map(PathBuf::from).into_iter().chain(user.map(|user| user.dir));
+    let homes =
+        std::env::var_os("HOME").map(PathBuf::from).into_iter().chain(user.map(|user| user.dir));
     homes.filter_map(|home| home.canonicalize().ok())
 }

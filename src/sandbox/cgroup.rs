@@ -34,7 +34,11 @@ fn hierarchies() -> Vec<PathBuf> {
     if is_two() {
         return vec![mounted.into()];
     }
-    CONTROLLERS.iter().map(|name| mounted.join(name)).filter(|dir| dir.join("cgroup.procs").exists()).collect()
+    CONTROLLERS
+        .iter()
+        .map(|name| mounted.join(name))
+        .filter(|dir| dir.join("cgroup.procs").exists())
+        .collect()
 }
 
 /// Whether version 2 is mounted alone.
@@ -77,7 +81,11 @@ fn enter(group: &Path) -> io::Result<()> {
 
 /// Gives a group to root of the world, as it is: with its files, and the groups below it.
 fn give(group: &Path) {
-    let files = fs::read_dir(group).into_iter().flatten().filter_map(io::Result::ok).map(|entry| entry.path());
+    let files = fs::read_dir(group)
+        .into_iter()
+        .flatten()
+        .filter_map(io::Result::ok)
+        .map(|entry| entry.path());
     for path in files.chain([group.into()]) {
         let _ = lchown(&path, Some(NOBODYS), Some(NOBODYS));
         if path != group && path.is_dir() {
@@ -89,14 +97,18 @@ fn give(group: &Path) {
 /// Forbids cgroup namespaces to all user namespaces below this one.
 pub fn forbid() -> Result<()> {
     match fs::write("/proc/sys/user/max_cgroup_namespaces", "0") {
-        Err(e) if e.kind() != io::ErrorKind::NotFound => Err(e).when(|| "forbidding cgroup namespaces"),
+        Err(e) if e.kind() != io::ErrorKind::NotFound => {
+            Err(e).when(|| "forbidding cgroup namespaces")
+        }
         _ => Ok(()),
     }
 }
 
 /// The world's own groups and where they are seen inside: (the group, the hierarchy's folder).
 pub fn delegated(world: &str) -> Vec<(PathBuf, PathBuf)> {
-    let all = hierarchies().into_iter().map(|hierarchy| (group(&hierarchy, world).join(INSIDE), hierarchy));
+    let all = hierarchies()
+        .into_iter()
+        .map(|hierarchy| (group(&hierarchy, world).join(INSIDE), hierarchy));
     all.filter(|(group, _)| group.is_dir()).collect()
 }
 
@@ -116,20 +128,26 @@ pub fn remove(world: &str) {
 pub fn heal() {
     for hierarchy in hierarchies() {
         let groups = fs::read_dir(hierarchy).into_iter().flatten().filter_map(io::Result::ok);
-        let ours = groups.filter(|entry| entry.file_name().to_string_lossy().starts_with("terrarium-"));
-        ours.map(|entry| entry.path()).filter(|group| is_deserted(group)).for_each(|group| clear(&group));
+        let ours =
+            groups.filter(|entry| entry.file_name().to_string_lossy().starts_with("terrarium-"));
+        ours.map(|entry| entry.path())
+            .filter(|group| is_deserted(group))
+            .for_each(|group| clear(&group));
     }
 }
 
 /// Whether no process is in a group or in those below it.
 fn is_deserted(group: &Path) -> bool {
-    fs::read(group.join("cgroup.procs")).is_ok_and(|pids| pids.is_empty()) && below(group).all(|g| is_deserted(&g))
+    fs::read(group.join("cgroup.procs")).is_ok_and(|pids| pids.is_empty())
+        && below(group).all(|g| is_deserted(&g))
 }
 
 /// The groups right below one.
 fn below(group: &Path) -> impl Iterator<Item = PathBuf> {
     let entries = fs::read_dir(group).into_iter().flatten().filter_map(io::Result::ok);
-    entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).map(|entry| entry.path())
+    entries
+        .filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()))
+        .map(|entry| entry.path())
 }
 
 /// Removes a group with those below it; one that has processes stays.

@@ -46,7 +46,8 @@ impl Tree {
     }
 
     fn set(&self, attributes: u64, userns_fd: u64) -> nix::Result<()> {
-        let attr = libc::mount_attr { attr_set: attributes, attr_clr: 0, propagation: 0, userns_fd };
+        let attr =
+            libc::mount_attr { attr_set: attributes, attr_clr: 0, propagation: 0, userns_fd };
         // SAFETY: the pointers are to live values of the sizes given.
         let done = unsafe {
             libc::syscall(
@@ -84,7 +85,9 @@ impl Tree {
 pub fn detach<P: ?Sized + NixPath>(path: &P, which: libc::c_int) -> nix::Result<OwnedFd> {
     let how = libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC | which.cast_unsigned();
     // SAFETY: the path lives until after the call.
-    let call = |path: &CStr| unsafe { libc::syscall(libc::SYS_open_tree, libc::AT_FDCWD, path.as_ptr(), how) };
+    let call = |path: &CStr| unsafe {
+        libc::syscall(libc::SYS_open_tree, libc::AT_FDCWD, path.as_ptr(), how)
+    };
     let fd = Errno::result(path.with_nix_path(call)?)?;
     // SAFETY: the kernel just made this descriptor for us.
     Ok(unsafe { OwnedFd::from_raw_fd(RawFd::try_from(fd).unwrap_or(-1)) })
@@ -94,7 +97,16 @@ pub fn attach<P: ?Sized + NixPath>(mount: &OwnedFd, path: &P) -> nix::Result<()>
     let (fd, how) = (mount.as_raw_fd(), libc::MOVE_MOUNT_F_EMPTY_PATH);
     let call = |path: &CStr| {
         // SAFETY: both strings live until after the call.
-        unsafe { libc::syscall(libc::SYS_move_mount, fd, c"".as_ptr(), libc::AT_FDCWD, path.as_ptr(), how) }
+        unsafe {
+            libc::syscall(
+                libc::SYS_move_mount,
+                fd,
+                c"".as_ptr(),
+                libc::AT_FDCWD,
+                path.as_ptr(),
+                how,
+            )
+        }
     };
     Errno::result(path.with_nix_path(call)?).map(drop)
 }

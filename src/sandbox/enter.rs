@@ -27,13 +27,14 @@ use nix::sys::stat::fstat;
 use nix::sys::termios::{FlowArg, SetArg, Termios, cfmakeraw, tcflow, tcgetattr, tcsetattr};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{
-    Gid, Pid, Uid, Whence, chdir, fchown, geteuid, getpgrp, getpid, isatty, lseek, read, setpgid, tcgetpgrp, tcsetpgrp,
-    write,
+    Gid, Pid, Uid, Whence, chdir, fchown, geteuid, getpgrp, getpid, isatty, lseek, read, setpgid,
+    tcgetpgrp, tcsetpgrp, write,
 };
 
 use super::detached_tree::{READ_ONLY, Tree};
 use super::{
-    Error, Result, While, cgroup, id_map, in_child, inherited, is_host_root, machines, shims, world_folder::Place,
+    Error, Result, While, cgroup, id_map, in_child, inherited, is_host_root, machines, shims,
+    world_folder::Place,
 };
 
 /// The exit code of our own failures, as env(1) has it.
@@ -46,7 +47,8 @@ pub fn join(place: &Place) -> Result<()> {
     let keeper = keeper(place)?;
     let pidfd = open_pid(keeper)?;
     let spaces = CloneFlags::CLONE_NEWUSER | CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWPID;
-    let mut spaces = spaces | CloneFlags::CLONE_NEWNET | CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWIPC;
+    let mut spaces =
+        spaces | CloneFlags::CLONE_NEWNET | CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWIPC;
     if is_host_root() {
         cgroup::join(&place.name);
         spaces |= CloneFlags::CLONE_NEWCGROUP;
@@ -67,7 +69,9 @@ fn hold_streams_read_only() {
     let streams = (0..3).map(|fd| unsafe { BorrowedFd::borrow_raw(fd) });
     let is_read = |fd: &BorrowedFd<'_>| {
         let is_file = fstat(fd).is_ok_and(|found| found.st_mode & libc::S_IFMT == libc::S_IFREG);
-        is_file && fcntl(fd, FcntlArg::F_GETFL).is_ok_and(|flags| flags & libc::O_ACCMODE == libc::O_RDONLY)
+        is_file
+            && fcntl(fd, FcntlArg::F_GETFL)
+                .is_ok_and(|flags| flags & libc::O_ACCMODE == libc::O_RDONLY)
     };
     let streams: Vec<_> = streams.filter(|fd| is_read(fd) || isatty(fd).unwrap_or(false)).collect();
     if streams.is_empty() {
@@ -89,7 +93,8 @@ fn hold_streams_read_only() {
     };
     let own = if geteuid().is_root() { CloneFlags::empty() } else { CloneFlags::CLONE_NEWUSER };
     // SAFETY: a fork(2) of a process with one thread; the child has other mounts, but the same descriptors.
-    let child = unsafe { libc::syscall(libc::SYS_clone, libc::CLONE_FILES | libc::SIGCHLD, 0, 0, 0, 0) };
+    let child =
+        unsafe { libc::syscall(libc::SYS_clone, libc::CLONE_FILES | libc::SIGCHLD, 0, 0, 0, 0) };
     if child == 0 {
         if unshare(own | CloneFlags::CLONE_NEWNS).is_ok() {
             streams.into_iter().for_each(|fd| hold(fd).unwrap_or_default());
@@ -119,7 +124,8 @@ fn lend_streams() {
         // SAFETY: only looked at, and given away; a number that is not open is an error.
         let stream = unsafe { BorrowedFd::borrow_raw(fd) };
         let ours = |found: libc::stat| {
-            found.st_mode & libc::S_IFMT == libc::S_IFIFO || found.st_uid == 0 && isatty(stream).unwrap_or(false)
+            found.st_mode & libc::S_IFMT == libc::S_IFIFO
+                || found.st_uid == 0 && isatty(stream).unwrap_or(false)
         };
         if fstat(stream).is_ok_and(ours) {
             let _ = fchown(stream, Some(Uid::from_raw(id_map::NOBODYS)), None);
@@ -156,7 +162,10 @@ pub fn run(argv: &[OsString], dir: &Path, world: &str) -> Result<u8> {
     if group == Group::Foreground {
         give_terminal(getpgrp());
         // Who was killed, as all are when the world ends, could not put the terminal back.
-        give_back(settings.as_ref(), code.as_ref().is_ok_and(|code| *code == 128 + Signal::SIGKILL as u8));
+        give_back(
+            settings.as_ref(),
+            code.as_ref().is_ok_and(|code| *code == 128 + Signal::SIGKILL as u8),
+        );
     }
     code
 }
@@ -211,7 +220,8 @@ pub fn forget_answers() {
     let is_dumb = std::env::var_os("TERM").is_none_or(|term| term == "dumb");
     let patience = if is_dumb { Duration::ZERO } else { ANSWER };
     // In a pipeline the others read it too.
-    let is_piped = fstat(std::io::stdout()).is_ok_and(|out| out.st_mode & libc::S_IFMT == libc::S_IFIFO);
+    let is_piped =
+        fstat(std::io::stdout()).is_ok_and(|out| out.st_mode & libc::S_IFMT == libc::S_IFIFO);
     let Some(terminal) = terminal().filter(|_| holds_terminal() && !is_piped) else { return };
     let Ok(settings) = tcgetattr(terminal) else { return };
     let _ = tcflow(terminal, FlowArg::TCOON); // somebody inside may have held its output
@@ -219,21 +229,28 @@ pub fn forget_answers() {
     cfmakeraw(&mut raw);
     let _ = tcsetattr(terminal, SetArg::TCSANOW, &raw);
     let columns = rand::random::<[u8; 6]>().map(|chance| chance % 16 + 1).into_iter();
-    let (asked, answer): (String, String) =
-        columns.map(|column| (format!("\x1b[1;{column}H\x1b[6n"), format!("\x1b[1;{column}R"))).unzip();
+    let (asked, answer): (String, String) = columns
+        .map(|column| (format!("\x1b[1;{column}H\x1b[6n"), format!("\x1b[1;{column}R")))
+        .unzip();
     let question = format!("{PLAIN}\x1b7\x1b[?6l{asked}\x1b[999;999H\x1b[6n\x1b8");
     let _ = (!is_dumb).then(|| write(terminal, question.as_bytes()));
     let (begun, mut heard, mut bytes) = (Instant::now(), String::new(), [0; 4096]);
     let corner = loop {
-        let left = PollTimeout::try_from(patience.saturating_sub(begun.elapsed())).unwrap_or(PollTimeout::ZERO);
-        if !poll(&mut [PollFd::new(terminal, PollFlags::POLLIN)], left).is_ok_and(|ready| ready > 0) {
+        let left = PollTimeout::try_from(patience.saturating_sub(begun.elapsed()))
+            .unwrap_or(PollTimeout::ZERO);
+        if !poll(&mut [PollFd::new(terminal, PollFlags::POLLIN)], left).is_ok_and(|ready| ready > 0)
+        {
             break None;
         }
         let Ok(count @ 1..) = read(terminal, &mut bytes) else { break None };
         heard += &String::from_utf8_lossy(&bytes[..count]);
-        let last = heard.split_once(&answer).and_then(|(_, last)| last.strip_prefix("\x1b[")?.split_once('R'));
+        let last = heard
+            .split_once(&answer)
+            .and_then(|(_, last)| last.strip_prefix("\x1b[")?.split_once('R'));
         if let Some((corner, _)) = last {
-            break corner.split_once(';').and_then(|(rows, columns)| Some((rows.parse().ok()?, columns.parse().ok()?)));
+            break corner
+                .split_once(';')
+                .and_then(|(rows, columns)| Some((rows.parse().ok()?, columns.parse().ok()?)));
         }
     };
     if let Some((ws_row, ws_col)) = corner {
@@ -245,7 +262,11 @@ pub fn forget_answers() {
             libc::ioctl(terminal.as_raw_fd(), libc::TIOCSWINSZ, &raw const size);
         }
     }
-    let _ = tcsetattr(terminal, if corner.is_some() { SetArg::TCSANOW } else { SetArg::TCSAFLUSH }, &settings);
+    let _ = tcsetattr(
+        terminal,
+        if corner.is_some() { SetArg::TCSANOW } else { SetArg::TCSAFLUSH },
+        &settings,
+    );
 }
 
 /// Makes `group` the terminal's foreground group, from wherever we are.
@@ -259,13 +280,15 @@ fn give_terminal(group: Pid) {
 /// Becomes the command. Returns the exit code only when that failed.
 fn exec(argv: &[OsString], dir: &Path, world: &str) -> u8 {
     let _ = forwarded().thread_unblock();
-    let there = || chdir(dir).when(|| format!("the folder {}, as it is seen inside", dir.display()));
+    let there =
+        || chdir(dir).when(|| format!("the folder {}, as it is seen inside", dir.display()));
     if let Err(error) = pass().and_then(|()| there()) {
         eprintln!("terrarium: {error}");
         return FAILED;
     }
     let argv = if argv.is_empty() { vec![shell()] } else { argv.to_vec() };
-    let reason = Command::new(&argv[0]).args(&argv[1..]).env_clear().envs(environment(world)).exec();
+    let reason =
+        Command::new(&argv[0]).args(&argv[1..]).env_clear().envs(environment(world)).exec();
     let reason = Errno::from_raw(reason.raw_os_error().unwrap_or_default());
     eprintln!("terrarium: ‘{}’: {}", argv[0].display(), reason.desc());
     if reason == Errno::ENOENT { 127 } else { 126 }
@@ -294,19 +317,32 @@ pub fn prompt(machine: &str) -> String {
 
 /// Where commands are looked for inside: our own names first, the caller's folders last.
 pub fn path() -> OsString {
-    let mut path = format!("{}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:", shims::BIN).into_bytes();
+    let mut path =
+        format!("{}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:", shims::BIN)
+            .into_bytes();
     path.extend_from_slice(std::env::var_os("PATH").unwrap_or_default().as_bytes());
     OsString::from_vec(path)
 }
 
 /// The caller's environment as root of the world sees it.
 fn environment(world: &str) -> Vec<(OsString, OsString)> {
-    let stale =
-        ["PATH", "HOME", "USER", "LOGNAME", "MAIL", "XDG_RUNTIME_DIR", "DBUS_SESSION_BUS_ADDRESS", "TERRARIUM_WORLD"];
+    let stale = [
+        "PATH",
+        "HOME",
+        "USER",
+        "LOGNAME",
+        "MAIL",
+        "XDG_RUNTIME_DIR",
+        "DBUS_SESSION_BUS_ADDRESS",
+        "TERRARIUM_WORLD",
+    ];
     let kept = std::env::vars_os().filter(|(name, _)| !stale.iter().any(|s| name == s));
-    let new = [("HOME", "/root"), ("USER", "root"), ("LOGNAME", "root"), ("TERRARIUM_WORLD", world)];
+    let new =
+        [("HOME", "/root"), ("USER", "root"), ("LOGNAME", "root"), ("TERRARIUM_WORLD", world)];
     let new = new.map(|(name, value)| (name.into(), value.into()));
-    let prompt = std::env::var_os("PS1").is_none().then(|| ("PS1".into(), prompt(machines::HOME_MACHINE).into()));
+    let prompt = std::env::var_os("PS1")
+        .is_none()
+        .then(|| ("PS1".into(), prompt(machines::HOME_MACHINE).into()));
     kept.chain(new).chain(prompt).chain([("PATH".into(), path())]).collect()
 }
 
@@ -354,7 +390,9 @@ fn wait_for(child: Pid, group: &mut Group) -> Result<u8> {
     }
     signals.thread_block().when(|| "blocking signals")?;
     loop {
-        match waitpid(child, Some(WaitPidFlag::WNOHANG | WaitPidFlag::WUNTRACED)).when(|| "waiting for the command")? {
+        match waitpid(child, Some(WaitPidFlag::WNOHANG | WaitPidFlag::WUNTRACED))
+            .when(|| "waiting for the command")?
+        {
             WaitStatus::Exited(_, code) => return Ok(u8::try_from(code & 0xff).unwrap_or(FAILED)),
             WaitStatus::Signaled(_, signal, _) => return Ok(128 + signal as u8),
             WaitStatus::Stopped(_, signal) => stop_with(child, signal, group),

@@ -21,7 +21,8 @@ use nix::sched::CloneFlags;
 use nix::sys::prctl::set_pdeathsig;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{
-    Gid, Pid, Uid, getegid, geteuid, getuid, pipe2, read, setgroups, setresgid, setresuid, sleep, write,
+    Gid, Pid, Uid, getegid, geteuid, getuid, pipe2, read, setgroups, setresgid, setresuid, sleep,
+    write,
 };
 
 use super::{Error, Result, While, code_of};
@@ -46,11 +47,17 @@ pub enum Ids {
 
 /// Runs `body` in a child of this process, which has one thread: in the new namespaces `spaces`, and with `ids` in a user namespace of
 /// those. The child dies with this process.
-pub fn in_namespaces(spaces: CloneFlags, ids: Option<Ids>, body: impl FnOnce() -> u8) -> Result<Pid> {
+pub fn in_namespaces(
+    spaces: CloneFlags,
+    ids: Option<Ids>,
+    body: impl FnOnce() -> u8,
+) -> Result<Pid> {
     let (wait, go) = pipe2(OFlag::O_CLOEXEC).when(|| "making a pipe")?;
     let spaces = if ids.is_some() { spaces | CloneFlags::CLONE_NEWUSER } else { spaces };
     // SAFETY: a fork(2) with namespaces; no other thread can hold a lock that the child needs.
-    let child = unsafe { libc::syscall(libc::SYS_clone, i64::from(spaces.bits() | libc::SIGCHLD), 0, 0, 0, 0) };
+    let child = unsafe {
+        libc::syscall(libc::SYS_clone, i64::from(spaces.bits() | libc::SIGCHLD), 0, 0, 0, 0)
+    };
     let child = Errno::result(child).when(|| "making namespaces (see `terrarium doctor`)")?;
     if child == 0 {
         drop(go); // or it would wait for ever for a parent that died before it could ask to die with it
@@ -78,7 +85,8 @@ pub fn become_root() -> Result<()> {
 /// A user namespace with [`NOBODYS`] ids, to open a folder of the machine's root by: what is his there is then root's inside.
 pub fn nobodys() -> Result<OwnedFd> {
     // It is killed before.
-    let child = in_namespaces(CloneFlags::empty(), Some(Ids::Nobodys), || u8::from(sleep(60) == 0))?;
+    let child =
+        in_namespaces(CloneFlags::empty(), Some(Ids::Nobodys), || u8::from(sleep(60) == 0))?;
     let namespace = File::open(format!("/proc/{child}/ns/user"));
     let _ = kill(child, Signal::SIGKILL);
     code_of(child);
@@ -118,9 +126,9 @@ fn map(pid: Pid, ids: Ids) -> io::Result<()> {
             });
             write(name, lines.collect())
         }),
-        Ids::Nobodys => {
-            ["uid_map", "gid_map"].into_iter().try_for_each(|name| write(name, format!("0 {NOBODYS} {RANGE}\n")))
-        }
+        Ids::Nobodys => ["uid_map", "gid_map"]
+            .into_iter()
+            .try_for_each(|name| write(name, format!("0 {NOBODYS} {RANGE}\n"))),
     }
 }
 
@@ -130,7 +138,8 @@ fn by_mappers(pid: Pid) -> io::Result<()> {
     let gids = mapper(pid, "newgidmap", "/etc/subgid", getegid().as_raw())?;
     // Each is a program of its own: both run at once.
     let mut run = [uids, gids].map(|mut mapper| mapper.spawn()).into_iter();
-    let mapped = run.all(|run| run.and_then(|mut run| run.wait()).is_ok_and(|status| status.success()));
+    let mapped =
+        run.all(|run| run.and_then(|mut run| run.wait()).is_ok_and(|status| status.success()));
     if mapped { Ok(()) } else { Err(io::ErrorKind::PermissionDenied.into()) }
 }
 
@@ -138,7 +147,9 @@ fn by_mappers(pid: Pid) -> io::Result<()> {
 fn mapper(pid: Pid, tool: &str, table: &str, own: u32) -> io::Result<Command> {
     let (start, count) = subordinate(table).ok_or(io::ErrorKind::NotFound)?;
     let mut command = Command::new(tool);
-    command.arg(pid.to_string()).args([0, own, 1, 1, start, count.min(RANGE - 1)].map(|id| id.to_string()));
+    command
+        .arg(pid.to_string())
+        .args([0, own, 1, 1, start, count.min(RANGE - 1)].map(|id| id.to_string()));
     command.stderr(Stdio::null());
     Ok(command)
 }
@@ -158,9 +169,13 @@ fn subordinate(table: &str) -> Option<(u32, u32)> {
 /// Whether something in `dir` belongs to a subordinate id of the caller: in a world it was given to another than root, as by `tar x`, and
 /// outside nobody can use or remove it.
 pub fn is_given_away(dir: &Path) -> bool {
-    let found = fs::read_dir(dir).into_iter().flatten().filter_map(|entry| entry.ok()?.metadata().ok());
-    let mut others = found.map(|found| found.uid()).filter(|uid| *uid != getuid().as_raw()).peekable();
-    let Some((first, count)) = others.peek().and_then(|_| subordinate("/etc/subuid")) else { return false };
+    let found =
+        fs::read_dir(dir).into_iter().flatten().filter_map(|entry| entry.ok()?.metadata().ok());
+    let mut others =
+        found.map(|found| found.uid()).filter(|uid| *uid != getuid().as_raw()).peekable();
+    let Some((first, count)) = others.peek().and_then(|_| subordinate("/etc/subuid")) else {
+        return false;
+    };
     others.any(|uid| (first..first.saturating_add(count)).contains(&uid))
 }
 
@@ -170,7 +185,8 @@ pub fn first_free() -> u32 {
         let mut numbers = line.split(':').skip(1).map(str::parse::<u32>);
         numbers.next()?.ok()?.checked_add(numbers.next()?.ok()?)
     };
-    let tables = ["/etc/subuid", "/etc/subgid"].map(|table| fs::read_to_string(table).unwrap_or_default());
+    let tables =
+        ["/etc/subuid", "/etc/subgid"].map(|table| fs::read_to_string(table).unwrap_or_default());
     tables.iter().flat_map(|table| table.lines()).filter_map(end).max().unwrap_or(0).max(100_000)
 }
 
@@ -185,8 +201,13 @@ pub fn remove_as_owner(dir: &Path) -> Result<()> {
 /// Removes `dir` from a child process that owns the mapped ids.
 fn remove_in_namespace(dir: &Path) -> Result<()> {
     let exe = super::own_exe()?;
-    let status = Command::new(exe).arg("remove-world").arg(dir).status().when(|| "starting the remover")?;
-    if status.success() { Ok(()) } else { Err(Error::new(format!("removing {}", dir.display()), status)) }
+    let status =
+        Command::new(exe).arg("remove-world").arg(dir).status().when(|| "starting the remover")?;
+    if status.success() {
+        Ok(())
+    } else {
+        Err(Error::new(format!("removing {}", dir.display()), status))
+    }
 }
 
 /// The body of the hidden verb `remove-world`: as the owner of the mapped ids, removes `dir`. Gives the exit code.
@@ -205,7 +226,9 @@ pub fn remove_tree(top: &Path) -> io::Result<()> {
             return fs::remove_dir(top);
         }
         for folder in folders {
-            for inner in remove_files(&folder)?.into_iter().filter(|inner| fs::remove_dir(inner).is_err()) {
+            for inner in
+                remove_files(&folder)?.into_iter().filter(|inner| fs::remove_dir(inner).is_err())
+            {
                 // Overlayfs leaves folders that nobody may read or move.
                 let _ = fs::set_permissions(&inner, fs::Permissions::from_mode(0o700));
                 let free = std::iter::repeat_with(|| {

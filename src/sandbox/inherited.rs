@@ -26,8 +26,13 @@ pub fn pass() -> Result<()> {
     for fd in 0..3 {
         // SAFETY: only looked at; a number that is not open is an error.
         let found = fstat(unsafe { BorrowedFd::borrow_raw(fd) });
-        if found.is_ok_and(|found| SFlag::from_bits_truncate(found.st_mode) & SFlag::S_IFMT == SFlag::S_IFDIR) {
-            return Err(Error::new(format!("descriptor {fd}"), "it is a folder of this machine, which would lead out"));
+        if found.is_ok_and(|found| {
+            SFlag::from_bits_truncate(found.st_mode) & SFlag::S_IFMT == SFlag::S_IFDIR
+        }) {
+            return Err(Error::new(
+                format!("descriptor {fd}"),
+                "it is a folder of this machine, which would lead out",
+            ));
         }
     }
     // No other limit stops that program, and 0 does not. Whose own is 0 for good cannot have it.
@@ -40,7 +45,8 @@ pub fn pass() -> Result<()> {
 /// Lets no descriptor but standard input, output and error pass to the next program. May be called between fork and exec.
 pub fn close_the_rest() -> io::Result<()> {
     // SAFETY: plain numbers; nothing is closed before exec.
-    let done = unsafe { libc::syscall(libc::SYS_close_range, 3, u32::MAX, libc::CLOSE_RANGE_CLOEXEC) };
+    let done =
+        unsafe { libc::syscall(libc::SYS_close_range, 3, u32::MAX, libc::CLOSE_RANGE_CLOEXEC) };
     Ok(Errno::result(done).map(drop)?)
 }
 
@@ -51,7 +57,9 @@ pub fn keep_only(mut kept: [RawFd; 2]) -> io::Result<()> {
     // SAFETY: plain numbers; nobody uses again what is closed here, for this process is a fork that goes its own way.
     unsafe {
         (0..3).for_each(|fd| _ = libc::dup2(nothing, fd));
-        for (first, last) in [(3, kept[0] - 1), (kept[0] + 1, kept[1] - 1), (kept[1] + 1, RawFd::MAX)] {
+        for (first, last) in
+            [(3, kept[0] - 1), (kept[0] + 1, kept[1] - 1), (kept[1] + 1, RawFd::MAX)]
+        {
             libc::syscall(libc::SYS_close_range, first, last, 0);
         }
     }

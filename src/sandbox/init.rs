@@ -21,16 +21,25 @@ use nix::unistd::{Pid, execv, sethostname};
 use super::{Result, While, inherited, machines, private_root, shims};
 
 /// Turns this process, the first of the inner namespaces, into the world's init. Does not return on success.
-pub fn become_init(name: &str, seed: u64, [alive, ready]: [RawFd; 2], socket: &OwnedFd) -> Result<u8> {
+pub fn become_init(
+    name: &str,
+    seed: u64,
+    [alive, ready]: [RawFd; 2],
+    socket: &OwnedFd,
+) -> Result<u8> {
     sethostname(machines::HOME_MACHINE).when(|| "setting the hostname")?;
     private_root::mount_proc(Path::new("/proc"))?;
     inherited::pass()?;
-    let program = CString::new(format!("{}/terrarium", shims::BIN)).expect("no zero byte in our own path");
+    let program =
+        CString::new(format!("{}/terrarium", shims::BIN)).expect("no zero byte in our own path");
     let fds = [alive, ready, socket.as_raw_fd()];
     fds.iter().try_for_each(|fd| inherited::keep_on_exec(*fd)).when(|| "handing its lines down")?;
     let words = ["terrarium".into(), "init".into(), name.into(), seed.to_string()];
-    let args: Vec<CString> =
-        words.into_iter().chain(fds.map(|fd| fd.to_string())).filter_map(|word| CString::new(word).ok()).collect();
+    let args: Vec<CString> = words
+        .into_iter()
+        .chain(fds.map(|fd| fd.to_string()))
+        .filter_map(|word| CString::new(word).ok())
+        .collect();
     match execv(&program, &args) {
         Err(reason) => Err(super::Error::new("starting init", reason)),
         Ok(never) => match never {},
@@ -49,8 +58,8 @@ pub fn main(args: &[OsString]) -> u8 {
 fn run(name: &str, seed: &str, alive: RawFd, keepers: [RawFd; 2]) -> Result<u8> {
     let signals = SigSet::from_iter([Signal::SIGCHLD, Signal::SIGTERM]);
     signals.thread_block().when(|| "blocking signals")?;
-    let caught =
-        SignalFd::with_flags(&signals, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK).when(|| "making a signalfd")?;
+    let caught = SignalFd::with_flags(&signals, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)
+        .when(|| "making a signalfd")?;
     // SAFETY: it was handed down to this process and stays open as long as that runs.
     let alive = unsafe { BorrowedFd::borrow_raw(alive) };
     fcntl(alive, FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC)).when(|| "keeping the line to ourselves")?;
@@ -61,8 +70,10 @@ fn run(name: &str, seed: &str, alive: RawFd, keepers: [RawFd; 2]) -> Result<u8> 
     }
     let keeper = Pid::from_raw(keeper.id().cast_signed());
     loop {
-        let mut watched =
-            [PollFd::new(std::os::fd::AsFd::as_fd(&caught), PollFlags::POLLIN), PollFd::new(alive, PollFlags::empty())];
+        let mut watched = [
+            PollFd::new(std::os::fd::AsFd::as_fd(&caught), PollFlags::POLLIN),
+            PollFd::new(alive, PollFlags::empty()),
+        ];
         match poll(&mut watched, PollTimeout::NONE) {
             Err(Errno::EINTR) => continue,
             polled => drop(polled.when(|| "waiting")?),
@@ -100,7 +111,10 @@ fn let_finish(keeper: Pid, caught: &SignalFd) {
 fn start_keeper(name: &str, seed: &str, fds: [RawFd; 2]) -> Result<Child> {
     let mut command = Command::new(format!("{}/terrarium", shims::BIN));
     command.arg0("terrarium").args(["keeper", name, seed]).args(fds.map(|fd| fd.to_string()));
-    command.stderr(fs::File::create_new("/run/terrarium/world/log/keeper.log").when(|| "making the keeper's log")?);
+    command.stderr(
+        fs::File::create_new("/run/terrarium/world/log/keeper.log")
+            .when(|| "making the keeper's log")?,
+    );
     // SAFETY: only async-signal-safe calls between fork and exec.
     unsafe {
         command.pre_exec(|| {

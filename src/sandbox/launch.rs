@@ -28,8 +28,8 @@ use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{self, Pid, setsid};
 
 use super::{
-    Error, Result, While, cgroup, code_of, enter, id_map, id_map::Ids, in_child, inherited, init, is_host_root,
-    machines, own_exe, private_root::Root, world_folder::Place,
+    Error, Result, While, cgroup, code_of, enter, id_map, id_map::Ids, in_child, inherited, init,
+    is_host_root, machines, own_exe, private_root::Root, world_folder::Place,
 };
 
 #[derive(Debug, Clone)]
@@ -60,7 +60,9 @@ pub fn open(spec: &Spec) -> Result<Opened> {
     let pair = socketpair(AddressFamily::Unix, SockType::Stream, None, SockFlag::SOCK_CLOEXEC);
     let (alive_inside, alive) = pair.when(|| "making a socket pair")?;
     let (ready, ready_inside) = pipe_pair()?;
-    let launcher = in_child(|| launch(spec, [&alive_inside, &ready_inside].map(AsRawFd::as_raw_fd)).unwrap_or(5))?;
+    let launcher = in_child(|| {
+        launch(spec, [&alive_inside, &ready_inside].map(AsRawFd::as_raw_fd)).unwrap_or(5)
+    })?;
     drop((alive_inside, ready_inside));
     wait_ready(spec, launcher, Some(alive), ready)
 }
@@ -74,7 +76,10 @@ pub fn open_on_host(spec: &Spec, loopback: &str) -> Result<Opened> {
     let socket = spec.place.make_socket()?;
     let mut command = Command::new(own_exe()?);
     command.arg0("terrarium").args(["keeper", &spec.place.name, &spec.seed.to_string()]);
-    command.args([&ready_inside, &socket].map(|fd| fd.as_raw_fd().to_string())).arg(own).process_group(0);
+    command
+        .args([&ready_inside, &socket].map(|fd| fd.as_raw_fd().to_string()))
+        .arg(own)
+        .process_group(0);
     command.env(machines::LOOPBACK, loopback).env("TERRARIUM_KEEPER", spec.place.socket());
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     let inherit = [ready_inside.as_raw_fd(), socket.as_raw_fd()];
@@ -93,14 +98,22 @@ pub fn open_on_host(spec: &Spec, loopback: &str) -> Result<Opened> {
 }
 
 /// Reads on `ready` what became of a world.
-fn wait_ready(spec: &Spec, launcher: Pid, alive: Option<OwnedFd>, ready: OwnedFd) -> Result<Opened> {
+fn wait_ready(
+    spec: &Spec,
+    launcher: Pid,
+    alive: Option<OwnedFd>,
+    ready: OwnedFd,
+) -> Result<Opened> {
     let opened = Opened { launcher, alive, place: spec.place.clone() };
     let mut said = String::new();
     File::from(ready).read_to_string(&mut said).when(|| "waiting for the world")?;
     match said.lines().next() {
         Some("ready") => Ok(opened),
         Some(reason) => Err(Error::new("opening the world", reason)),
-        None => Err(Error::new("opening the world", "it ended before it was ready; see `terrarium doctor`")),
+        None => Err(Error::new(
+            "opening the world",
+            "it ended before it was ready; see `terrarium doctor`",
+        )),
     }
 }
 
@@ -128,7 +141,8 @@ fn pipe_pair() -> Result<(OwnedFd, OwnedFd)> {
 /// Tells the opener why there is no world.
 fn tell(ready: RawFd, error: &Error) {
     // SAFETY: the opener made this descriptor for us.
-    let _ = unistd::write(unsafe { BorrowedFd::borrow_raw(ready) }, format!("{error}\n").as_bytes());
+    let _ =
+        unistd::write(unsafe { BorrowedFd::borrow_raw(ready) }, format!("{error}\n").as_bytes());
 }
 
 /// How long the world may take to end by itself when its opener is gone; a little more than its init takes.
@@ -144,7 +158,9 @@ fn launch(spec: &Spec, [alive, ready]: [RawFd; 2]) -> Result<u8> {
     let world = outer_stage(spec, [alive, ready]).inspect_err(|error| tell(ready, error))?;
     // SAFETY: the opener made this descriptor for us, and we keep it as long as we run.
     let alive = unsafe { BorrowedFd::borrow_raw(alive) };
-    let watched = unistd::close(ready).when(|| "leaving the pipe to the world").and_then(|()| watch(world, alive));
+    let watched = unistd::close(ready)
+        .when(|| "leaving the pipe to the world")
+        .and_then(|()| watch(world, alive));
     let code = code_of(world);
     cgroup::remove(&spec.place.name);
     if spec.place.is_passing() {
@@ -183,9 +199,11 @@ fn outer_stage(spec: &Spec, lines: [RawFd; 2]) -> Result<Pid> {
         if is_host_root() {
             cgroup::bound(&place.name, PROCESSES);
         } else {
-            let (_, hard) = getrlimit(Resource::RLIMIT_NPROC).when(|| "reading the limit of processes")?;
+            let (_, hard) =
+                getrlimit(Resource::RLIMIT_NPROC).when(|| "reading the limit of processes")?;
             let most = PROCESSES.min(hard);
-            setrlimit(Resource::RLIMIT_NPROC, most, most).when(|| "limiting the world's processes")?;
+            setrlimit(Resource::RLIMIT_NPROC, most, most)
+                .when(|| "limiting the world's processes")?;
         }
         place.remember_work(work.as_deref())?;
         let socket = Root { place, work: work.as_deref(), see, owner: owner.as_ref() }.enter()?;

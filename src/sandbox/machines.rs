@@ -25,7 +25,8 @@ pub fn all() -> impl Iterator<Item = (String, Ipv4Addr)> {
     let [a, b, c] = on_loopback().unwrap_or([10, 77, 0]);
     let nodes = (1..=NODES as u8).map(move |i| (format!("n{i}"), Ipv4Addr::new(a, b, c, i)));
     let servers = (1..=SERVERS as u8).map(move |i| {
-        let address = if a == 127 { Ipv4Addr::new(a, b, c, 100 + i) } else { Ipv4Addr::new(10, 77, 1, i) };
+        let address =
+            if a == 127 { Ipv4Addr::new(a, b, c, 100 + i) } else { Ipv4Addr::new(10, 77, 1, i) };
         (format!("server{i}"), address)
     });
     nodes.chain(servers)
@@ -34,7 +35,8 @@ pub fn all() -> impl Iterator<Item = (String, Ipv4Addr)> {
 /// The first three bytes of addresses on the host's loopback that nobody uses: `127.77.4`.
 pub fn free_loopback() -> Result<String> {
     let first = std::process::id() % 250;
-    let free = |third: &u8| TcpListener::bind((Ipv4Addr::new(127, 77, *third, 200), SWITCH_PORT)).is_ok();
+    let free =
+        |third: &u8| TcpListener::bind((Ipv4Addr::new(127, 77, *third, 200), SWITCH_PORT)).is_ok();
     let third = (0..250).map(|i| ((first + i) % 250 + 1) as u8).find(free);
     third
         .map(|third| format!("127.77.{third}"))
@@ -48,7 +50,9 @@ pub fn admits(other: SocketAddr, own: io::Result<SocketAddr>) -> bool {
         return true;
     }
     let (SocketAddr::V4(other), Ok(SocketAddr::V4(own))) = (other, own) else { return false };
-    let named = |end: SocketAddrV4| format!("{:08X}:{:04X}", u32::from_le_bytes(end.ip().octets()), end.port());
+    let named = |end: SocketAddrV4| {
+        format!("{:08X}:{:04X}", u32::from_le_bytes(end.ip().octets()), end.port())
+    };
     let (other, own, user) = (named(other), named(own), nix::unistd::getuid().to_string());
     let table = std::fs::read_to_string("/proc/net/tcp").unwrap_or_default();
     table.lines().any(|line| {

@@ -120,6 +120,9 @@ pub fn own_exe() -> Result<PathBuf> {
     if exe.exists() {
         Ok(exe)
     } else {
-        Err(Error::new("starting a world", "terrarium was replaced while it ran: leave it and start it again"))
+        Err(Error::new(
+            "starting a world",
+            "terrarium was replaced while it ran: leave it and start it again",
+        ))
     }
 }

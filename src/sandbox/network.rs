@@ -22,7 +22,8 @@ pub async fn bring_up() -> Result<()> {
     let up = LinkUnspec::new_with_index(index).up().build();
     handle.link().set(up).execute().await.when(|| "bringing the loopback up")?;
     let all = machines::all().map(|(_, address)| address).chain([machines::switch()]);
-    let added = all.map(|address| handle.address().add(index, address.into(), 32).replace().execute());
+    let added =
+        all.map(|address| handle.address().add(index, address.into(), 32).replace().execute());
     try_join_all(added).await.when(|| "adding the machines' addresses to the loopback")?;
     talking.abort();
     Ok(())

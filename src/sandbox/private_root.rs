@@ -31,7 +31,8 @@ use nix::unistd::{chdir, pivot_root};
 
 use super::detached_tree::{READ_ONLY, TAME, Tree};
 use super::{
-    Error, Result, While, allowed_folders, cgroup, id_map, is_host_root, machines, own_exe, shims, world_folder::Place,
+    Error, Result, While, allowed_folders, cgroup, id_map, is_host_root, machines, own_exe, shims,
+    world_folder::Place,
 };
 
 /// What a root is made of.
@@ -47,13 +48,26 @@ pub struct Root<'a> {
 }
 
 /// What is shown of the host: where its programs are, and what they need.
-const SHOWN: &[&str] =
-    &["bin", "sbin", "lib", "lib32", "lib64", "libx32", "usr", "opt", "nix/store", "gnu/store", "snap", "sys"];
+const SHOWN: &[&str] = &[
+    "bin",
+    "sbin",
+    "lib",
+    "lib32",
+    "lib64",
+    "libx32",
+    "usr",
+    "opt",
+    "nix/store",
+    "gnu/store",
+    "snap",
+    "sys",
+];
 /// Host directories that get a layer of our own.
 const LAYERED: &[&str] = &["etc", "var"];
 /// Folders that are the world's own in a layer from the start: a host directory whose owner is not mapped could not be
 /// written to later.
-const OURS: &[&str] = &["var/lib/lxc", "var/lib/glusterd", "var/log/glusterfs", "var/cache", "var/spool"];
+const OURS: &[&str] =
+    &["var/lib/lxc", "var/lib/glusterd", "var/log/glusterfs", "var/cache", "var/spool"];
 /// Where the layers are while the root is built; later nobody can name them.
 const LAYERS: &str = ".layers";
 /// Those that are kept in the world's folder.
@@ -73,7 +87,8 @@ const KEPT: &[(&str, &str, u64)] = &[
 ];
 /// Not shown of what else is: settings of the real tools that ours stand in for, so that a world is the same on a machine that has
 /// these; and mail and homes, which lie in /var.
-const HIDDEN: &[&str] = &["/etc/lxc", "/etc/glusterfs", "/var/home", "/var/roothome", "/var/mail", "/var/spool/mail"];
+const HIDDEN: &[&str] =
+    &["/etc/lxc", "/etc/glusterfs", "/var/home", "/var/roothome", "/var/mail", "/var/spool/mail"];
 /// Files of the host longer than this are not copied.
 const LONGEST: u64 = 1 << 16;
 
@@ -133,17 +148,22 @@ impl Root<'_> {
             Ok(())
         };
         let owner = self.owner.map(|_| id_map::NOBODYS);
-        let kept = KEPT.iter().map(|(kept, seen, attributes)| (self.place.disk().join(kept), seen, attributes));
+        let kept = KEPT
+            .iter()
+            .map(|(kept, seen, attributes)| (self.place.disk().join(kept), seen, attributes));
         for (kept, seen, attributes) in kept.filter(|(kept, ..)| kept.is_dir()) {
             if owner.is_some() {
-                lchown(&kept, owner, owner).when(|| format!("giving {} to the world", kept.display()))?;
+                lchown(&kept, owner, owner)
+                    .when(|| format!("giving {} to the world", kept.display()))?;
             }
             take(&kept, (*seen).into(), *attributes)?;
         }
         take(&self.place.socket(), crate::world::wire::SOCKET.into(), TAME)?;
         take(&own_exe()?, Path::new(shims::BIN).join("terrarium"), READ_ONLY | TAME)?;
         let devices = DEVICES.iter().map(|name| Path::new("/dev").join(name));
-        for device in devices.filter(|path| fs::metadata(path).is_ok_and(|m| m.file_type().is_char_device())) {
+        for device in
+            devices.filter(|path| fs::metadata(path).is_ok_and(|m| m.file_type().is_char_device()))
+        {
             take(&device, device.clone(), 0)?;
         }
         for (group, seen) in cgroup::delegated(&self.place.name) {
@@ -155,14 +175,25 @@ impl Root<'_> {
         }
         if let Some(work) = self.work {
             // What lies above a folder of its own mount could be moved, and another put in its place; a mount cannot.
-            let above = |folder: &PathBuf| folder.ancestors().skip(1).map(Path::to_path_buf).collect::<Vec<_>>();
-            let within = shown.iter().flat_map(above).filter(|folder| folder.starts_with(work) && folder != work);
+            let above = |folder: &PathBuf| {
+                folder.ancestors().skip(1).map(Path::to_path_buf).collect::<Vec<_>>()
+            };
+            let within = shown
+                .iter()
+                .flat_map(above)
+                .filter(|folder| folder.starts_with(work) && folder != work);
             for folder in within.chain([work.into()]).collect::<BTreeSet<_>>() {
                 // We stand in it; its name may lead elsewhere by now.
-                let tree = Tree::take(&Path::new(".").join(folder.strip_prefix(work).unwrap_or(&folder)), TAME)?;
+                let tree = Tree::take(
+                    &Path::new(".").join(folder.strip_prefix(work).unwrap_or(&folder)),
+                    TAME,
+                )?;
                 self.owner.map_or(Ok(()), |owner| tree.map_ids(owner)).map_err(|reason| {
                     let mend = "its file system cannot map ids; start in a folder on another one";
-                    Error::new(format!("the folder {}", folder.display()), format!("{mend} ({reason})"))
+                    Error::new(
+                        format!("the folder {}", folder.display()),
+                        format!("{mend} ({reason})"),
+                    )
                 })?;
                 trees.push((tree, folder));
             }
@@ -180,7 +211,9 @@ impl Root<'_> {
 
 /// The folders of `PATH` that are not among the host's programs, such as `~/bin`. One that holds the home is none.
 fn tools() -> BTreeSet<PathBuf> {
-    let shown = |folder: &Path| SHOWN.iter().chain(LAYERED).any(|top| folder.starts_with(Path::new("/").join(top)));
+    let shown = |folder: &Path| {
+        SHOWN.iter().chain(LAYERED).any(|top| folder.starts_with(Path::new("/").join(top)))
+    };
     let home = std::env::var_os("HOME").map(PathBuf::from).unwrap_or_default();
     let here = std::env::current_dir().unwrap_or_default(); // an empty entry does not open it
     let hidden = |folder: &PathBuf| shown(folder) || home.starts_with(folder) || *folder == here;
@@ -193,11 +226,19 @@ fn sockets(folders: &[PathBuf]) -> BTreeSet<PathBuf> {
     let table = fs::read("/proc/self/net/unix").unwrap_or_default();
     let table = String::from_utf8_lossy(&table);
     // The name is the eighth column, and may hold blanks.
-    let name = |line| (0..7).try_fold(line, |rest: &str, _| Some(rest.trim_start().split_once(' ')?.1));
-    let names = table.lines().filter_map(name).filter(|name| !name.starts_with('@') && !name.contains(".."));
-    let paths = names.flat_map(|name| folders.iter().map(move |folder| (folder, folder.join(name))));
-    let is_socket = |path: &Path| fs::symlink_metadata(path).is_ok_and(|found| found.file_type().is_socket());
-    let found = paths.filter(|(folder, path)| path.starts_with(folder) && is_socket(path)).map(|(_, path)| path);
+    let name =
+        |line| (0..7).try_fold(line, |rest: &str, _| Some(rest.trim_start().split_once(' ')?.1));
+    let names = table
+        .lines()
+        .filter_map(name)
+        .filter(|name| !name.starts_with('@') && !name.contains(".."));
+    let paths =
+        names.flat_map(|name| folders.iter().map(move |folder| (folder, folder.join(name))));
+    let is_socket =
+        |path: &Path| fs::symlink_metadata(path).is_ok_and(|found| found.file_type().is_socket());
+    let found = paths
+        .filter(|(folder, path)| path.starts_with(folder) && is_socket(path))
+        .map(|(_, path)| path);
     found.collect()
 }
 
@@ -236,10 +277,14 @@ fn copy(dir: &Path, to: &Path, folders: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
         let (from, to) = (entry.path(), to.join(entry.file_name()));
         let _ = match entry.metadata() {
-            Ok(it) if it.is_dir() && dir.starts_with("/etc") => fs::create_dir(&to).map(|()| copy(&from, &to, folders)),
+            Ok(it) if it.is_dir() && dir.starts_with("/etc") => {
+                fs::create_dir(&to).map(|()| copy(&from, &to, folders))
+            }
             Ok(it) if it.is_dir() => fs::create_dir(to).map(|()| folders.push(from)),
             Ok(it) if it.is_symlink() => fs::read_link(from).and_then(|target| symlink(target, to)),
-            Ok(it) if it.is_file() && (it.len() <= LONGEST || !dir.starts_with("/var")) => fs::copy(from, to).map(drop),
+            Ok(it) if it.is_file() && (it.len() <= LONGEST || !dir.starts_with("/var")) => {
+                fs::copy(from, to).map(drop)
+            }
             _ => Ok(()),
         };
     }
@@ -256,10 +301,16 @@ fn overlay(lower: &Path, to: &Path, store: &Path) -> Result<(Tree, bool)> {
         for ours in OURS.iter().filter_map(|path| Path::new(path).strip_prefix(to).ok()) {
             make_dirs(&upper.join(ours))?;
         }
-        let done = fs::metadata(lower).and_then(|found| fs::set_permissions(&upper, found.permissions()));
+        let done =
+            fs::metadata(lower).and_then(|found| fs::set_permissions(&upper, found.permissions()));
         done.when(|| format!("setting the mode of {}", upper.display()))?;
     }
-    let paths = format!("lowerdir={},upperdir={},workdir={}", lower.display(), upper.display(), work.display());
+    let paths = format!(
+        "lowerdir={},upperdir={},workdir={}",
+        lower.display(),
+        upper.display(),
+        work.display()
+    );
     let options = if is_host_root() { paths } else { paths + ",userxattr" };
     mount_at(Some("overlay"), &upper, Some("overlay"), tame(), Some(&options))?;
     // The kernel makes it so that not even its owner could remove it.
@@ -272,7 +323,9 @@ fn furnish(taken: &[(Tree, PathBuf)], layers: &[(Tree, PathBuf)], fresh: bool) -
     // A world that is opened again may have something else in the place of a part.
     layers.iter().for_each(|(layer, to)| layer.put(to).unwrap_or_default());
     let (open, closed) = ("mode=1777", "mode=755");
-    for (name, mode) in [("tmp", open), ("var/tmp", open), ("run", closed), ("dev", closed), ("dev/shm", open)] {
+    for (name, mode) in
+        [("tmp", open), ("var/tmp", open), ("run", closed), ("dev", closed), ("dev/shm", open)]
+    {
         let path = Path::new("/").join(name);
         make_dir(&path, 0o755)?;
         tmpfs(&path, mode)?;
@@ -285,8 +338,11 @@ fn furnish(taken: &[(Tree, PathBuf)], layers: &[(Tree, PathBuf)], fresh: bool) -
     }
     taken.iter().try_for_each(|(tree, to)| tree.put(to))?;
     // A world that is opened again may have put anything in their places.
-    let [journal, log] = ["journal", "log"].map(|name| Path::new("/run/terrarium/world").join(name));
-    let is_file = |entry: io::Result<fs::DirEntry>| entry.and_then(|it| it.file_type()).is_ok_and(|it| it.is_file());
+    let [journal, log] =
+        ["journal", "log"].map(|name| Path::new("/run/terrarium/world").join(name));
+    let is_file = |entry: io::Result<fs::DirEntry>| {
+        entry.and_then(|it| it.file_type()).is_ok_and(|it| it.is_file())
+    };
     let is_journal = fs::read_dir(&journal).is_ok_and(|mut all| all.all(is_file));
     for other in [Some(&log), (!is_journal).then_some(&journal)].into_iter().flatten() {
         let _ = fs::remove_file(other).or_else(|_| id_map::remove_tree(other));
@@ -305,10 +361,14 @@ fn furnish(taken: &[(Tree, PathBuf)], layers: &[(Tree, PathBuf)], fresh: bool) -
     let own = Path::new(shims::BIN);
     let link = |path: PathBuf| {
         let link = || symlink(own.join("terrarium"), &path);
-        link().or_else(|_| fs::remove_file(&path).and_then(|()| link())).when(|| format!("linking {}", path.display()))
+        link()
+            .or_else(|_| fs::remove_file(&path).and_then(|()| link()))
+            .when(|| format!("linking {}", path.display()))
     };
     shims::commands().try_for_each(|name| link(own.join(name)))?;
-    let helpers = sbins().into_iter().flat_map(|sbin| shims::MOUNT_HELPERS.iter().map(move |name| sbin.join(name)));
+    let helpers = sbins()
+        .into_iter()
+        .flat_map(|sbin| shims::MOUNT_HELPERS.iter().map(move |name| sbin.join(name)));
     helpers.into_iter().try_for_each(link)
 }
 
@@ -324,7 +384,13 @@ fn terminals() -> Result<()> {
         symlink(target, Path::new("/dev").join(name)).when(|| format!("linking /dev/{name}"))?;
     }
     let options = Some("newinstance,ptmxmode=0666,mode=620");
-    mount_at(Some("devpts"), Path::new("/dev/pts"), Some("devpts"), MsFlags::MS_NOSUID | MsFlags::MS_NOEXEC, options)
+    mount_at(
+        Some("devpts"),
+        Path::new("/dev/pts"),
+        Some("devpts"),
+        MsFlags::MS_NOSUID | MsFlags::MS_NOEXEC,
+        options,
+    )
 }
 
 fn tame() -> MsFlags {
@@ -365,6 +431,7 @@ fn mount_at(
     flags: MsFlags,
     options: Option<&str>,
 ) -> Result<()> {
-    mount(source, target, kind, flags, options)
-        .map_err(|reason| Error::new(format!("mounting {} on {}", kind.unwrap_or("a bind"), target.display()), reason))
+    mount(source, target, kind, flags, options).map_err(|reason| {
+        Error::new(format!("mounting {} on {}", kind.unwrap_or("a bind"), target.display()), reason)
+    })
 }

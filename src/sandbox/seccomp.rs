@@ -14,7 +14,9 @@
 
 use std::mem::offset_of;
 
-use libc::{BPF_ABS, BPF_ALU, BPF_AND, BPF_JEQ, BPF_JGE, BPF_JMP, BPF_JSET, BPF_K, BPF_LD, BPF_RET, BPF_W};
+use libc::{
+    BPF_ABS, BPF_ALU, BPF_AND, BPF_JEQ, BPF_JGE, BPF_JMP, BPF_JSET, BPF_K, BPF_LD, BPF_RET, BPF_W,
+};
 use libc::{seccomp_data, sock_filter};
 use nix::errno::Errno;
 
@@ -59,16 +61,27 @@ const ABSENT: u32 = libc::SECCOMP_RET_ERRNO | libc::ENOSYS.cast_unsigned();
 /// Puts the filter on this process and all that it starts. Needs `CAP_SYS_ADMIN` in the world.
 pub fn put_on() -> Result<()> {
     let mut lines = program();
-    let program = libc::sock_fprog { len: u16::try_from(lines.len()).unwrap_or(u16::MAX), filter: lines.as_mut_ptr() };
+    let program = libc::sock_fprog {
+        len: u16::try_from(lines.len()).unwrap_or(u16::MAX),
+        filter: lines.as_mut_ptr(),
+    };
     // SAFETY: the program and its lines live until after the call, which copies them.
-    let done = unsafe { libc::syscall(libc::SYS_seccomp, libc::SECCOMP_SET_MODE_FILTER, 0, &raw const program) };
+    let done = unsafe {
+        libc::syscall(libc::SYS_seccomp, libc::SECCOMP_SET_MODE_FILTER, 0, &raw const program)
+    };
     Errno::result(done).when(|| "putting on the filter of system calls").map(drop)
 }
 
 fn program() -> Vec<sock_filter> {
     let number = load(offset_of!(seccomp_data, nr));
     let mut lines = vec![load(offset_of!(seccomp_data, arch))];
-    lines.extend([jump(BPF_JEQ, OWN, 1, 0), answer(ABSENT), number, jump(BPF_JGE, FOREIGN, 0, 1), answer(ABSENT)]);
+    lines.extend([
+        jump(BPF_JEQ, OWN, 1, 0),
+        answer(ABSENT),
+        number,
+        jump(BPF_JGE, FOREIGN, 0, 1),
+        answer(ABSENT),
+    ]);
     KEYS.iter().for_each(|call| lines.extend([jump(BPF_JEQ, low(*call), 0, 1), answer(REFUSED)]));
     let terminal = vec![
         argument(1),
@@ -85,7 +98,12 @@ fn program() -> Vec<sock_filter> {
     ];
     lines.extend(when(libc::SYS_ioctl, terminal));
     let (machine, modem) = (low(libc::AF_VSOCK.into()), 42);
-    let outward = vec![argument(0), jump(BPF_JEQ, machine, 1, 0), jump(BPF_JEQ, modem, 0, 1), answer(REFUSED)];
+    let outward = vec![
+        argument(0),
+        jump(BPF_JEQ, machine, 1, 0),
+        jump(BPF_JEQ, modem, 0, 1),
+        answer(REFUSED),
+    ];
     lines.extend(when(libc::SYS_socket, outward));
     let unseen = [libc::SYS_io_uring_setup, libc::SYS_openat2];
     unseen.iter().for_each(|call| lines.extend([jump(BPF_JEQ, low(*call), 0, 1), answer(ABSENT)]));

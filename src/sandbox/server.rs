@@ -16,8 +16,12 @@ use super::{Error, Result, While, machines};
 /// Where the servers' own folders are kept, inside the world.
 const KEPT: &str = "/run/terrarium/world/servers";
 /// A server's own places (`/data/brick1` is there from the start, as the disk of the quick start): its name below its kept folder, and where it is seen.
-const OWN: &[(&str, &str)] =
-    &[("data", "/data"), ("srv", "/srv"), ("glusterd", "/var/lib/glusterd"), ("log", "/var/log/glusterfs")];
+const OWN: &[(&str, &str)] = &[
+    ("data", "/data"),
+    ("srv", "/srv"),
+    ("glusterd", "/var/lib/glusterd"),
+    ("log", "/var/log/glusterfs"),
+];
 /// What is of the moment: its own too, and fresh.
 const OF_THE_MOMENT: &str = "/run/gluster";
 
@@ -30,23 +34,27 @@ pub fn become_server(name: &str) -> Result<()> {
     if name == machines::HOME_MACHINE {
         return Ok(());
     }
-    unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS).when(|| "making the server's namespaces")?;
+    unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS)
+        .when(|| "making the server's namespaces")?;
     let none = None::<&str>;
-    mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none).when(|| "making its mounts private")?;
+    mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none)
+        .when(|| "making its mounts private")?;
     sethostname(name).when(|| "setting its hostname")?;
     for (kept, seen) in OWN {
         let from = Path::new(KEPT).join(name).join(kept);
         for path in [from.as_path(), Path::new(seen)] {
             fs::create_dir_all(path).when(|| format!("making {}", path.display()))?;
         }
-        mount(Some(&from), *seen, none, MsFlags::MS_BIND, none).when(|| format!("binding {seen}"))?;
+        mount(Some(&from), *seen, none, MsFlags::MS_BIND, none)
+            .when(|| format!("binding {seen}"))?;
     }
     mount(Some("tmpfs"), OF_THE_MOMENT, Some("tmpfs"), MsFlags::MS_NOSUID, Some("mode=755"))
         .when(|| format!("mounting {OF_THE_MOMENT}"))?;
     fs::create_dir_all("/data/brick1").when(|| "making /data/brick1")?;
     let hostname = format!("{KEPT}/{name}/hostname");
     fs::write(&hostname, format!("{name}\n")).when(|| "writing its hostname")?;
-    mount(Some(hostname.as_str()), "/etc/hostname", none, MsFlags::MS_BIND, none).when(|| "binding /etc/hostname")
+    mount(Some(hostname.as_str()), "/etc/hostname", none, MsFlags::MS_BIND, none)
+        .when(|| "binding /etc/hostname")
 }
 
 /// Whether this is a server that has a path in common with the others.

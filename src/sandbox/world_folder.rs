@@ -45,16 +45,22 @@ pub struct Place {
 
 /// The folder of everything that the program keeps.
 pub fn state_dir() -> Result<PathBuf> {
-    state_folder::folder()
-        .ok_or_else(|| Error::new("finding the state directory", "set HOME or XDG_STATE_HOME to a full path"))
+    state_folder::folder().ok_or_else(|| {
+        Error::new("finding the state directory", "set HOME or XDG_STATE_HOME to a full path")
+    })
 }
 
 /// Every world that has a folder, by name.
 pub fn all() -> Result<Vec<Place>> {
     let worlds = state_dir()?.join("worlds");
-    let names = fs::read_dir(worlds).into_iter().flatten().filter_map(|e| e.ok()?.file_name().into_string().ok());
-    let mut places =
-        names.filter(|name| !name.starts_with('.')).map(|name| Place::of(&name)).collect::<Result<Vec<_>>>()?;
+    let names = fs::read_dir(worlds)
+        .into_iter()
+        .flatten()
+        .filter_map(|e| e.ok()?.file_name().into_string().ok());
+    let mut places = names
+        .filter(|name| !name.starts_with('.'))
+        .map(|name| Place::of(&name))
+        .collect::<Result<Vec<_>>>()?;
     places.sort_by(|a, b| a.name.cmp(&b.name));
     Ok(places)
 }
@@ -63,14 +69,19 @@ pub fn all() -> Result<Vec<Place>> {
 pub fn of_lectures() -> Result<Vec<Place>> {
     let worlds = state_dir()?.join("demo/terrarium/worlds");
     let worlds = fs::read_dir(worlds).into_iter().flatten().flatten();
-    Ok(worlds.map(|entry| Place { dir: entry.path(), name: entry.file_name().to_string_lossy().into() }).collect())
+    Ok(worlds
+        .map(|entry| Place { dir: entry.path(), name: entry.file_name().to_string_lossy().into() })
+        .collect())
 }
 
 impl Place {
     pub fn of(name: &str) -> Result<Self> {
         let fits = |c: char| c.is_alphanumeric() || "-_.".contains(c);
         if name.is_empty() || name.starts_with('.') || name.len() > 64 || !name.chars().all(fits) {
-            return Err(Error::new(format!("world name {name:?}"), "use letters, digits, - and _, at most 64"));
+            return Err(Error::new(
+                format!("world name {name:?}"),
+                "use letters, digits, - and _, at most 64",
+            ));
         }
         Ok(Self { name: name.into(), dir: state_dir()?.join("worlds").join(name) })
     }
@@ -99,13 +110,17 @@ impl Place {
 
     /// The machine's folder that the world, as it runs, writes to.
     pub fn work(&self) -> Option<PathBuf> {
-        fs::read(self.dir.join("work")).ok().filter(|path| !path.is_empty()).map(|path| OsString::from_vec(path).into())
+        fs::read(self.dir.join("work"))
+            .ok()
+            .filter(|path| !path.is_empty())
+            .map(|path| OsString::from_vec(path).into())
     }
 
     /// Writes down which folder that is.
     pub fn remember_work(&self, work: Option<&Path>) -> Result<()> {
         let path = work.map_or(&b""[..], |work| work.as_os_str().as_bytes());
-        fs::write(self.dir.join("work"), path).when(|| format!("writing down the folder of world {}", self.name))
+        fs::write(self.dir.join("work"), path)
+            .when(|| format!("writing down the folder of world {}", self.name))
     }
 
     /// Makes the keeper's socket, for the keeper to listen on: until it does, nobody can connect, and whoever does is told the
@@ -113,10 +128,13 @@ impl Place {
     pub fn make_socket(&self) -> Result<OwnedFd> {
         let making = || format!("making {}", self.socket().display());
         let _ = fs::remove_file(self.socket());
-        let socket = socket(AddressFamily::Unix, SockType::Stream, SockFlag::SOCK_CLOEXEC, None).when(making)?;
+        let socket = socket(AddressFamily::Unix, SockType::Stream, SockFlag::SOCK_CLOEXEC, None)
+            .when(making)?;
         let dir = File::open(&self.dir).when(making)?; // a name by way of it is never too long for an address
         let name = format!("/proc/self/fd/{}/keeper.sock", dir.as_raw_fd());
-        UnixAddr::new(name.as_str()).and_then(|address| bind(socket.as_raw_fd(), &address)).when(making)?;
+        UnixAddr::new(name.as_str())
+            .and_then(|address| bind(socket.as_raw_fd(), &address))
+            .when(making)?;
         Ok(socket)
     }
 
@@ -125,8 +143,10 @@ impl Place {
         let lock = self.lock()?;
         // Nobody else may come near what lies in a world: root of a container can leave set-user-id programs there.
         let (state, own) = (state_dir()?, fs::Permissions::from_mode(0o700));
-        fs::set_permissions(&state, own).when(|| format!("closing {} to others", state.display()))?;
-        fs::create_dir_all(self.dir.join("root")).when(|| format!("making {}/root", self.dir.display()))?;
+        fs::set_permissions(&state, own)
+            .when(|| format!("closing {} to others", state.display()))?;
+        fs::create_dir_all(self.dir.join("root"))
+            .when(|| format!("making {}/root", self.dir.display()))?;
         // What a world for one command changes of /etc and /var lies in memory.
         let layers = ["layers", "glusterd"].into_iter().filter(|_| !self.is_passing());
         for name in layers.chain(["keeper", "lxc", "data", "mnt", "srv", "home"]) {
@@ -178,13 +198,19 @@ impl Place {
     }
 
     pub fn last_opened(&self) -> Option<SystemTime> {
-        fs::metadata(self.socket()).or_else(|_| fs::metadata(&self.dir)).and_then(|found| found.modified()).ok()
+        fs::metadata(self.socket())
+            .or_else(|_| fs::metadata(&self.dir))
+            .and_then(|found| found.modified())
+            .ok()
     }
 
     /// Removes a world that does not run.
     pub fn remove_kept(&self) -> Result<()> {
         if !self.dir.is_dir() {
-            return Err(Error::new(format!("world {}", self.name), "there is none; `terrarium worlds` lists them"));
+            return Err(Error::new(
+                format!("world {}", self.name),
+                "there is none; `terrarium worlds` lists them",
+            ));
         }
         let _lock = self.lock()?;
         self.remove()

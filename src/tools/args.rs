@@ -19,9 +19,13 @@ pub fn parse<T: Parser>(name: &str, args: &[OsString]) -> T {
     T::try_parse_from(words()).unwrap_or_else(|_| {
         // Only who is told something needs the texts, and reading them takes a while.
         let command = translated(T::command(), &name.replace("terrarium ", "help-"), texts());
-        let parsed = command.try_get_matches_from(words()).and_then(|mut found| T::from_arg_matches_mut(&mut found));
+        let parsed = command
+            .try_get_matches_from(words())
+            .and_then(|mut found| T::from_arg_matches_mut(&mut found));
         parsed.unwrap_or_else(|error| {
-            let below = args.iter().find_map(|word| Some(T::command().find_subcommand(word)?.get_name().to_owned()));
+            let below = args
+                .iter()
+                .find_map(|word| Some(T::command().find_subcommand(word)?.get_name().to_owned()));
             complain(&below.map_or_else(|| name.into(), |below| format!("{name} {below}")), &error);
             std::process::exit(error.exit_code())
         })
@@ -30,7 +34,8 @@ pub fn parse<T: Parser>(name: &str, args: &[OsString]) -> T {
 
 /// Says what is wrong with the arguments; in clap's words, as also the help, where there are none in `assets/locales`.
 fn complain(name: &str, error: &clap::Error) {
-    let has_value = error.get(ContextKind::InvalidValue).is_none_or(|value| !value.to_string().is_empty());
+    let has_value =
+        error.get(ContextKind::InvalidValue).is_none_or(|value| !value.to_string().is_empty());
     let id = if has_value { format!("usage-{:?}", error.kind()) } else { "usage-no-value".into() };
     if texts().find(&id).is_none() {
         let said = clap_words(&error.render().to_string(), texts());
@@ -44,7 +49,8 @@ fn complain(name: &str, error: &clap::Error) {
         ("valid", ContextKind::ValidValue),
         ("value", ContextKind::InvalidValue),
     ];
-    let parts = parts.map(|(blank, kind)| (blank, error.get(kind).map(ToString::to_string).unwrap_or_default()));
+    let parts = parts
+        .map(|(blank, kind)| (blank, error.get(kind).map(ToString::to_string).unwrap_or_default()));
     let mut blanks = vec![("name", name)];
     blanks.extend(parts.iter().map(|(blank, part)| (*blank, part.trim_start_matches("Usage: "))));
     eprintln!("{name}: {}", told(&id, &blanks));
@@ -60,7 +66,10 @@ pub fn language() -> impl TypedValueParser<Value = Lang> {
 
 /// The name under which the program was called.
 pub fn own_name() -> OsString {
-    std::env::args_os().next().and_then(|path| Path::new(&path).file_name().map(ToOwned::to_owned)).unwrap_or_default()
+    std::env::args_os()
+        .next()
+        .and_then(|path| Path::new(&path).file_name().map(ToOwned::to_owned))
+        .unwrap_or_default()
 }
 
 /// What clap says itself, and the text that says it.
@@ -93,7 +102,8 @@ fn translated(mut command: Command, prefix: &str, texts: &Texts) -> Command {
         Some(text) => arg.help(text),
         None => arg,
     });
-    let below: Vec<String> = command.get_subcommands().map(|sub| sub.get_name().to_string()).collect();
+    let below: Vec<String> =
+        command.get_subcommands().map(|sub| sub.get_name().to_string()).collect();
     below.into_iter().fold(command, |command, name| {
         let prefix = format!("{prefix}-{name}");
         command.mut_subcommand(name, |sub| translated(sub, &prefix, texts))
@@ -112,7 +122,8 @@ mod tests {
             .arg(clap::Arg::new("seed").long("seed").help("The seed"))
             .arg(clap::Arg::new("own").long("own").help("kept as it is"));
         let shown = translated(command, "help-run", &Texts::new("zh-CN")).render_help().to_string();
-        for text in ["在一个全新的世界里", "随机", "kept as it is", "terrarium run --nodes 3"] {
+        for text in ["在一个全新的世界里", "随机", "kept as it is", "terrarium run --nodes 3"]
+        {
             assert!(shown.contains(text), "{text}: {shown}");
         }
     }

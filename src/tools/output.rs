@@ -20,14 +20,19 @@ pub fn say(text: &str) {
 /// The texts of the person's language: the one that was chosen; inside a world nobody has chosen any.
 pub fn texts() -> &'static Texts {
     static TEXTS: LazyLock<Texts> = LazyLock::new(|| {
-        if std::env::var_os("TERRARIUM_WORLD").is_some() { Texts::of_environment() } else { Settings::load().texts() }
+        if std::env::var_os("TERRARIUM_WORLD").is_some() {
+            Texts::of_environment()
+        } else {
+            Settings::load().texts()
+        }
     });
     &TEXTS
 }
 
 /// The text of this name in the person's language, with its blanks filled in.
 pub fn told(id: &str, blanks: &[(&str, &str)]) -> String {
-    let blanks: Vec<_> = blanks.iter().map(|(name, text)| (*name, FluentValue::from(*text))).collect();
+    let blanks: Vec<_> =
+        blanks.iter().map(|(name, text)| (*name, FluentValue::from(*text))).collect();
     texts().with(id, &blanks)
 }
 

@@ -31,11 +31,15 @@ impl Out {
     pub fn record(path: &Path, title: &str) -> io::Result<Self> {
         let (width, height) = crossterm::terminal::size()?;
         let mut file = File::create_new(path)?;
-        let head =
-            json!({"version": 2, "width": width, "height": height, "timestamp": now() / 1_000_000, "title": title});
+        let head = json!({"version": 2, "width": width, "height": height, "timestamp": now() / 1_000_000, "title": title});
         writeln!(file, "{head}")?;
         let last = [("r", format!("{width}x{height}"))].into();
-        Ok(Self(Some(Rc::new(RefCell::new(Cast { file, begun: Instant::now(), bytes: Vec::new(), last })))))
+        Ok(Self(Some(Rc::new(RefCell::new(Cast {
+            file,
+            begun: Instant::now(),
+            bytes: Vec::new(),
+            last,
+        })))))
     }
 
     /// Notes a size (`r`) or a marker (`m`), if it is another than before.

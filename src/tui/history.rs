@@ -89,7 +89,10 @@ fn goes_on(one: &Event, other: &Event) -> bool {
     let same = match (&one.what, &other.what) {
         // Each node removes entries of its own.
         (What::Raft(RaftEvent::Truncated { .. }), _) => false,
-        (What::Raft(RaftEvent::State { role: one, .. }), What::Raft(RaftEvent::State { role, .. })) => one == role,
+        (
+            What::Raft(RaftEvent::State { role: one, .. }),
+            What::Raft(RaftEvent::State { role, .. }),
+        ) => one == role,
         (What::Raft(one), What::Raft(other)) => discriminant(one) == discriminant(other),
         (one, other) => discriminant(one) == discriminant(other),
     };
@@ -112,7 +115,9 @@ impl Past {
     pub fn step_begins(&mut self, world: &World, anew: bool) {
         if anew {
             self.turns.retain(|event| event.seq <= self.step);
-            self.pieces.iter_mut().for_each(|(_, events)| events.retain(|event| event.seq <= self.step));
+            self.pieces
+                .iter_mut()
+                .for_each(|(_, events)| events.retain(|event| event.seq <= self.step));
             self.pieces.retain(|(begin, _)| begin.seq <= self.step);
         } else {
             self.step = world.seq;
@@ -122,7 +127,10 @@ impl Past {
 
     /// Whether the nodes began anew for the present step.
     pub fn is_renewed(&self) -> bool {
-        self.events().rev().take_while(|event| event.seq > self.step).any(|event| event.what.renews())
+        self.events()
+            .rev()
+            .take_while(|event| event.seq > self.step)
+            .any(|event| event.what.renews())
     }
 
     /// An event was folded into the world. Whether it decided something, and is not one of a series; while a stage is `set` that is
@@ -130,7 +138,8 @@ impl Past {
     pub fn see(&mut self, world: &World, event: Arc<Event>, set: bool) -> bool {
         let Some((_, events)) = self.pieces.back_mut() else { return false };
         let mut turns = decides(world, &event)
-            && (!set || matches!(event.what, What::Raft(RaftEvent::State { role: Role::Leader, .. })));
+            && (!set
+                || matches!(event.what, What::Raft(RaftEvent::State { role: Role::Leader, .. })));
         if turns {
             turns = self.turns.last().is_none_or(|last| !goes_on(last, &event));
             self.turns.push(Arc::clone(&event));
@@ -149,9 +158,15 @@ impl Past {
     }
 
     /// The moment of the next event after `from` that is `wanted`, or the one before; from now on backwards if there is none.
-    pub fn step(&self, from: Option<u64>, wanted: fn(&Event) -> bool, forward: bool) -> Option<Moment> {
+    pub fn step(
+        &self,
+        from: Option<u64>,
+        wanted: fn(&Event) -> bool,
+        forward: bool,
+    ) -> Option<Moment> {
         let from = from.unwrap_or(u64::MAX);
-        let mut events = self.pieces.iter().flat_map(|(_, events)| events).filter(|event| wanted(event));
+        let mut events =
+            self.pieces.iter().flat_map(|(_, events)| events).filter(|event| wanted(event));
         let found = match forward {
             true => events.find(|event| event.seq > from),
             false => events.rfind(|event| event.seq < from),
@@ -163,9 +178,14 @@ impl Past {
     pub fn turn(&self, from: Option<u64>, forward: bool) -> Option<&Event> {
         let from = from.unwrap_or(u64::MAX);
         // Of a long series the last one stands for all.
-        let is_last = |i: &usize| self.turns.get(i + 1).is_none_or(|next| !goes_on(&self.turns[*i], next));
+        let is_last =
+            |i: &usize| self.turns.get(i + 1).is_none_or(|next| !goes_on(&self.turns[*i], next));
         let mut turns = (0..self.turns.len()).filter(is_last).map(|i| &*self.turns[i]);
-        if forward { turns.find(|event| event.seq > from) } else { turns.rfind(|event| event.seq < from) }
+        if forward {
+            turns.find(|event| event.seq > from)
+        } else {
+            turns.rfind(|event| event.seq < from)
+        }
     }
 
     /// What was decided at a moment or just before it: the picture tells it, and who asks why hears of it.
@@ -176,8 +196,12 @@ impl Past {
 
     /// The moment at wall time `now`.
     pub fn when(&self, now: u64) -> Option<Moment> {
-        let last =
-            self.pieces.iter().rev().flat_map(|(_, events)| events.iter().rev()).find(|event| event.at <= now)?;
+        let last = self
+            .pieces
+            .iter()
+            .rev()
+            .flat_map(|(_, events)| events.iter().rev())
+            .find(|event| event.at <= now)?;
         Some(Moment { now, ..self.at(last.seq)? })
     }
 
@@ -193,21 +217,30 @@ impl Past {
 
     /// The moment of the event with this number.
     pub fn at(&self, seq: u64) -> Option<Moment> {
-        let (begin, events) = self.pieces.iter().rfind(|(begin, _)| begin.seq < seq).or(self.pieces.front())?;
+        let (begin, events) =
+            self.pieces.iter().rfind(|(begin, _)| begin.seq < seq).or(self.pieces.front())?;
         let (mut world, mut pulse, mut now) = (begin.clone(), Pulse::default(), begin.at);
         pulse.begin(begin);
         for event in events.iter().take_while(|event| event.seq <= seq) {
             world.apply(event);
             pulse.see(event);
             // A message is seen in the middle of its way.
-            let half =
-                if let What::Link(Link::Sent(m)) = &event.what { world.flight_us(&m.from, &m.to) / 2 } else { 0 };
+            let half = if let What::Link(Link::Sent(m)) = &event.what {
+                world.flight_us(&m.from, &m.to) / 2
+            } else {
+                0
+            };
             now = event.at.saturating_add(half);
         }
         let seq = world.seq;
         // What came of it on the disks was read a little later.
-        let is_read = |event: &&Arc<Event>| matches!(event.what, What::Disk(_)) && event.at < now + READ;
-        events.iter().skip_while(|event| event.seq <= seq).filter(is_read).for_each(|event| world.apply(event));
+        let is_read =
+            |event: &&Arc<Event>| matches!(event.what, What::Disk(_)) && event.at < now + READ;
+        events
+            .iter()
+            .skip_while(|event| event.seq <= seq)
+            .filter(is_read)
+            .for_each(|event| world.apply(event));
         Some(Moment { seq, now, world, pulse })
     }
 }

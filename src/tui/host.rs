@@ -41,7 +41,10 @@ impl Host {
     pub fn inherited(fd: RawFd) -> Self {
         // SAFETY: the outermost process made this descriptor for the screen alone.
         let owned = unsafe { OwnedFd::from_raw_fd(fd) };
-        let _ = nix::fcntl::fcntl(&owned, nix::fcntl::FcntlArg::F_SETFD(nix::fcntl::FdFlag::FD_CLOEXEC));
+        let _ = nix::fcntl::fcntl(
+            &owned,
+            nix::fcntl::FcntlArg::F_SETFD(nix::fcntl::FdFlag::FD_CLOEXEC),
+        );
         Self(Mutex::new(owned.into()))
     }
 

@@ -24,7 +24,10 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let ui = scene.ui;
     let (key, text) = if ui.lent {
         ground(scene, area, buffer, Paint::Bright);
-        (scene.on(Paint::Ink, Paint::Bright).add_modifier(Modifier::BOLD), scene.on(Paint::Ink, Paint::Bright))
+        (
+            scene.on(Paint::Ink, Paint::Bright).add_modifier(Modifier::BOLD),
+            scene.on(Paint::Ink, Paint::Bright),
+        )
     } else {
         (scene.of(Paint::Bright), scene.of(Paint::Dim))
     };
@@ -35,7 +38,9 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
             let blanks = [("key", "Enter".into()), ("what", text.as_str().into())];
             Some((format!("{}   {esc} {shell}", ui.texts.with("again", &blanks)), key))
         }
-        (None, Some(notice)) => Some((notice.text.clone(), if ui.lent { key } else { scene.of(notice.paint) })),
+        (None, Some(notice)) => {
+            Some((notice.text.clone(), if ui.lent { key } else { scene.of(notice.paint) }))
+        }
         (None, None) => None,
     };
     if let Some((text, style)) = told {
@@ -60,7 +65,10 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
 
 /// What leads back to the shell: Esc, and before it one that may belong to the next key.
 fn back(scene: &Scene<'_>) -> (String, String) {
-    (if scene.ui.escaped || scene.ui.again.is_some() { "Esc" } else { "Esc Esc" }.to_owned(), scene.tr("short-shell"))
+    (
+        if scene.ui.escaped || scene.ui.again.is_some() { "Esc" } else { "Esc Esc" }.to_owned(),
+        scene.tr("short-shell"),
+    )
 }
 
 /// The keys that matter now, with their short texts. What is most needed comes first, for what finds no room is left out.
@@ -75,12 +83,21 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
         };
         (key_of(place, verb), scene.tr(&format!("short-{name}")))
     };
-    let menu = |verbs: &[Verb]| verbs.iter().map(|verb| short(Where::Menu, *verb)).collect::<Vec<_>>();
+    let menu =
+        |verbs: &[Verb]| verbs.iter().map(|verb| short(Where::Menu, *verb)).collect::<Vec<_>>();
     let esc = |id: &str| vec![("Esc".to_owned(), scene.tr(id))];
     match &ui.place {
         Place::List => {
-            let verbs =
-                [Verb::Open, Verb::Down, Verb::Help, Verb::Back, Verb::Tell, Verb::Report, Verb::Language, Verb::Theme];
+            let verbs = [
+                Verb::Open,
+                Verb::Down,
+                Verb::Help,
+                Verb::Back,
+                Verb::Tell,
+                Verb::Report,
+                Verb::Language,
+                Verb::Theme,
+            ];
             let tells = ui.cards.get(ui.card).is_some_and(|card| !card.lab.explain.is_empty());
             let verbs = verbs.into_iter().filter(|verb| tells || *verb != Verb::Tell);
             verbs.map(|verb| short(Where::List, verb)).collect()
@@ -127,7 +144,10 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
         Place::Lab(_) if ui.hall.is_some() && ui.page.is_none() => {
             let next = match ui.next(scene.world).filter(|_| ui.typing.is_none()) {
                 Some(Next::End) => ("Esc q", scene.tr("short-back")),
-                next => ("PgDn", clip(&presents(scene, next), usize::from(ui.size.0).saturating_sub(BESIDE))),
+                next => (
+                    "PgDn",
+                    clip(&presents(scene, next), usize::from(ui.size.0).saturating_sub(BESIDE)),
+                ),
             };
             // Once is enough.
             let is_new = ui.hall.as_ref().is_some_and(|hall| hall.pressed == 0);
@@ -151,16 +171,24 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
                 Some(Offer::Do(verb)) => Some(verb),
                 _ => None,
             };
-            let tab = tab.map(|verb| ("Tab".to_owned(), scene.tr(&format!("short-{}", verb.name()))));
+            let tab =
+                tab.map(|verb| ("Tab".to_owned(), scene.tr(&format!("short-{}", verb.name()))));
             let mut keys: Vec<_> = tab.into_iter().collect();
             // After Esc a digit chooses a node, where there is one.
-            let esc = if here { Some("") } else { scene.world.raft.nodes.is_empty().then_some("Esc ") };
-            let digits = |question| digits(&question).iter().map(char::to_string).collect::<Vec<_>>().join(" ");
+            let esc =
+                if here { Some("") } else { scene.world.raft.nodes.is_empty().then_some("Esc ") };
+            let digits = |question| {
+                digits(&question).iter().map(char::to_string).collect::<Vec<_>>().join(" ")
+            };
             let question = ui.question().filter(|_| ui.hears());
-            let answer = |(esc, question)| (format!("{esc}{}", digits(question)), typing(Verb::Answer).1);
+            let answer =
+                |(esc, question)| (format!("{esc}{}", digits(question)), typing(Verb::Answer).1);
             keys.extend(esc.zip(question).map(answer));
             if ui.passed() && ui.past.turn(None, false).is_some() {
-                keys.push((format!("Esc {}", key_of(Where::Menu, Verb::Decisive)), scene.tr("short-decisive")));
+                keys.push((
+                    format!("Esc {}", key_of(Where::Menu, Verb::Decisive)),
+                    scene.tr("short-decisive"),
+                ));
             }
             // A small shell shows the end of what was printed.
             if ui.whole != Whole::None || ui.is_narrow() && ui.shell.gone() > 0 {
@@ -188,7 +216,9 @@ fn presents(scene: &Scene<'_>, next: Option<Next>) -> String {
         }
         Some(Next::Ask(_)) => "short-asks",
         Some(Next::Stop) => "hall-stop",
-        Some(Next::Wish(Wish::Answer(..))) if scene.ui.hall.as_ref().is_some_and(|hall| hall.told.is_some()) => {
+        Some(Next::Wish(Wish::Answer(..)))
+            if scene.ui.hall.as_ref().is_some_and(|hall| hall.told.is_some()) =>
+        {
             "short-tells-next"
         }
         Some(Next::Wish(Wish::Answer(..))) => "short-tells",
@@ -204,7 +234,8 @@ fn presents(scene: &Scene<'_>, next: Option<Next>) -> String {
 
 /// The keys with which one looks at the past, behind `those` that lead out of it.
 fn in_time(scene: &Scene<'_>, those: Vec<(String, String)>) -> Vec<(String, String)> {
-    let [turn, why, share] = [Verb::Decisive, Verb::Why, Verb::Share].map(|verb| key_of(Where::Menu, verb));
+    let [turn, why, share] =
+        [Verb::Decisive, Verb::Why, Verb::Share].map(|verb| key_of(Where::Menu, verb));
     let keys = [
         (why.as_str(), "why"),
         ("PgUp PgDn", "decision"),
@@ -216,5 +247,8 @@ fn in_time(scene: &Scene<'_>, those: Vec<(String, String)>) -> Vec<(String, Stri
         ("Home", "first"),
     ];
     let keys = keys.into_iter().filter(|(key, _)| *key != share || !scene.ui.replay);
-    those.into_iter().chain(keys.map(|(key, id)| (key.to_owned(), scene.tr(&format!("short-{id}"))))).collect()
+    those
+        .into_iter()
+        .chain(keys.map(|(key, id)| (key.to_owned(), scene.tr(&format!("short-{id}")))))
+        .collect()
 }

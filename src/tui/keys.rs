@@ -144,7 +144,9 @@ fn spelled(key: &str) -> String {
 /// The first key that does this in a place, as it is shown.
 pub fn key_of(place: Where, verb: Verb) -> String {
     let row = TABLE.iter().find(|r| (r.place, r.verb) == (place, verb));
-    row.map_or_else(String::new, |r| shown(&Row { keys: if r.keys == DIGITS { DIGITS } else { &r.keys[..1] }, ..*r }))
+    row.map_or_else(String::new, |r| {
+        shown(&Row { keys: if r.keys == DIGITS { DIGITS } else { &r.keys[..1] }, ..*r })
+    })
 }
 
 #[cfg(test)]
@@ -161,11 +163,17 @@ mod tests {
         let mut seen = HashSet::new();
         for row in TABLE {
             for key in row.keys {
-                assert!(seen.insert((row.place.name(), *key)), "{key} twice in {}", row.place.name());
+                assert!(
+                    seen.insert((row.place.name(), *key)),
+                    "{key} twice in {}",
+                    row.place.name()
+                );
             }
             for language in ["en", "zh-CN"] {
                 let texts = Texts::new(language);
-                for id in [format!("verb-{}", row.verb.name()), format!("where-{}", row.place.name())] {
+                for id in
+                    [format!("verb-{}", row.verb.name()), format!("where-{}", row.place.name())]
+                {
                     assert!(texts.find(&id).is_some(), "{id} has no text in {language}");
                 }
             }
@@ -180,6 +188,9 @@ mod tests {
         assert_eq!(find(Typing, key(KeyCode::PageUp, KeyModifiers::SHIFT)), Some(Verb::ShellUp));
         assert_eq!(find(Menu, key(KeyCode::Char('K'), KeyModifiers::SHIFT)), Some(Verb::Kill));
         assert_eq!(find(Menu, key(KeyCode::Char('k'), KeyModifiers::NONE)), None);
-        assert_eq!([Verb::Answer, Verb::ShellUp, Verb::Lend].map(|v| key_of(Typing, v)), ["1-9", "Shift-PgUp", "Esc"]);
+        assert_eq!(
+            [Verb::Answer, Verb::ShellUp, Verb::Lend].map(|v| key_of(Typing, v)),
+            ["1-9", "Shift-PgUp", "Esc"]
+        );
     }
 }

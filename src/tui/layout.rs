@@ -65,14 +65,20 @@ impl Ui {
             return Layout::default();
         }
         let rows = |y, height| Rect { x: 0, y, width, height };
-        let all =
-            Layout { title: rows(0, 1), keys: rows(height - 1, 1), body: rows(1, height - 2), ..Layout::default() };
+        let all = Layout {
+            title: rows(0, 1),
+            keys: rows(height - 1, 1),
+            body: rows(1, height - 2),
+            ..Layout::default()
+        };
         let panes = order(world, self);
         match (&self.place, self.whole) {
             (Place::List | Place::Opening(_), _) => all,
             (_, Whole::Picture) => Layout { panes: vec![(panes[0], all.body)], ..all },
             (_, Whole::Shell) => Layout { shell: all.body, ..all },
-            _ if self.hall.is_some() => hall(self.size, panes[0], if world.raft.nodes.is_empty() { 8 } else { 4 }),
+            _ if self.hall.is_some() => {
+                hall(self.size, panes[0], if world.raft.nodes.is_empty() { 8 } else { 4 })
+            }
             _ if self.is_narrow() => narrow(self, world, all, panes[0]),
             _ => wide(self, all, &panes),
         }
@@ -112,10 +118,17 @@ fn wide(ui: &Ui, all: Layout, panes: &[PaneId]) -> Layout {
     let (eras, lower) = split(rest, eras);
     let (guide, picture) = beside(upper, GUIDE);
     let (shell, corner) = beside(lower, 80 + (width - WIDE) / 2);
-    let (picture, second) = if large { beside(picture, picture.width - BESIDE - 1) } else { (picture, corner) };
+    let (picture, second) =
+        if large { beside(picture, picture.width - BESIDE - 1) } else { (picture, corner) };
     // Where there is no guide, its place is a pane's.
     let areas = [Some(picture), large.then_some(second), Some(corner), ui.replay.then_some(guide)];
-    Layout { guide, panes: panes.iter().copied().zip(areas.into_iter().flatten()).collect(), eras, shell, ..all }
+    Layout {
+        guide,
+        panes: panes.iter().copied().zip(areas.into_iter().flatten()).collect(),
+        eras,
+        shell,
+        ..all
+    }
 }
 
 fn split(area: Rect, height: u16) -> (Rect, Rect) {

@@ -26,17 +26,22 @@ pub fn run<'a>(runs: impl Fn() -> Option<&'a Arc<Lab>>, folder: &Path) -> io::Re
     let (mut terminal, mut seen) = (Terminal::new(CrosstermBackend::new(stdout()))?, None);
     terminal.clear()?;
     loop {
-        let (size, runs) =
-            (terminal.size()?, runs().map(|lab| (lab, Progress::open(&folder.join("progress"), &lab.id))));
+        let (size, runs) = (
+            terminal.size()?,
+            runs().map(|lab| (lab, Progress::open(&folder.join("progress"), &lab.id))),
+        );
         // The hall's keys turn the notes' language and colours as well.
         let settings = if runs.is_some() { Settings::of(folder) } else { Settings::load() };
-        let progress = runs.as_ref().map(|(lab, progress)| (lab.id.clone(), progress.record.clone()));
+        let progress =
+            runs.as_ref().map(|(lab, progress)| (lab.id.clone(), progress.record.clone()));
         let now = (size, settings.clone(), progress);
         if seen.as_ref() != Some(&now) {
             let (texts, theme) = (settings.texts(), settings.theme(false));
             terminal.draw(|frame| {
                 let lines = match &runs {
-                    Some((lab, progress)) => lines(&view(lab, progress), &texts, &theme, size.width.into()),
+                    Some((lab, progress)) => {
+                        lines(&view(lab, progress), &texts, &theme, size.width.into())
+                    }
                     None => markdown(&texts.get("notes-starts"), &theme, size.width.into()),
                 };
                 frame.render_widget(Text::from(lines), frame.area());
@@ -51,7 +56,11 @@ pub fn run<'a>(runs: impl Fn() -> Option<&'a Arc<Lab>>, folder: &Path) -> io::Re
 
 /// The lab as its progress tells of it.
 pub fn view(lab: &Arc<Lab>, progress: &Progress) -> View {
-    let at = lab.steps.iter().position(|step| progress.record.at.as_ref() == Some(&step.id)).unwrap_or(0);
+    let at = lab
+        .steps
+        .iter()
+        .position(|step| progress.record.at.as_ref() == Some(&step.id))
+        .unwrap_or(0);
     let vars = vars::pick(&lab.vars, &lab.id, progress.seed);
     let view = View::new(lab.clone(), at, progress.record.clone(), vars);
     let begun = progress.step(&view.step().id).begun.is_some();
@@ -62,14 +71,19 @@ pub fn view(lab: &Arc<Lab>, progress: &Progress) -> View {
 pub fn lines(view: &View, texts: &Texts, theme: &Theme, width: usize) -> Vec<Line<'static>> {
     let (lang, steps) = (texts.lang(), view.lab.steps.len());
     let head = |text: String| Line::from(Span::styled(text, theme.of(Paint::Bright)));
-    let mut lines = vec![head(format!("{}/{steps}  {}", view.at + 1, view.title(lang))), Line::default()];
+    let mut lines =
+        vec![head(format!("{}/{steps}  {}", view.at + 1, view.title(lang))), Line::default()];
     // What lies before a command that is done is not typed any more, and what the picture says never.
     let mut left = view.commands(lang);
     left.drain(..left.iter().rposition(|command| command.done).map_or(0, |last| last + 1));
     left.retain(|command| command.line != "lab status");
     match () {
-        () if view.phase == Phase::Preparing => lines.push(Line::from(texts.get("guide-preparing"))),
-        () if left.is_empty() && view.step().predict.iter().all(|question| view.truth(&question.id).is_some()) => {
+        () if view.phase == Phase::Preparing => {
+            lines.push(Line::from(texts.get("guide-preparing")))
+        }
+        () if left.is_empty()
+            && view.step().predict.iter().all(|question| view.truth(&question.id).is_some()) =>
+        {
             lines.extend(markdown(&view.meaning(lang), theme, width))
         }
         () => lines.extend(markdown(&view.goal(lang), theme, width)),
@@ -87,7 +101,12 @@ pub fn lines(view: &View, texts: &Texts, theme: &Theme, width: usize) -> Vec<Lin
         lines.extend(markdown(&question.because, theme, width));
     }
     if let Some(next) = view.lab.steps.get(view.at + 1) {
-        let next = format!("{}  {}/{steps}  {}", texts.get("notes-then"), view.at + 2, next.title.get(lang));
+        let next = format!(
+            "{}  {}/{steps}  {}",
+            texts.get("notes-then"),
+            view.at + 2,
+            next.title.get(lang)
+        );
         lines.extend([Line::default(), Line::from(next)]);
     }
     lines

@@ -69,9 +69,13 @@ fn keys(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
     for place in places {
         let nodes = !scene.world.raft.nodes.is_empty();
         // A hall is given no hints.
-        let has = |verb: Verb| (nodes || !verb.is_for_nodes()) && (scene.ui.hall.is_none() || verb != Verb::Hint);
-        let rows: Vec<_> = TABLE.iter().filter(|row| row.place == *place && has(row.verb)).collect();
-        let name = |row: &Row| if row.verb == Verb::Time { scene.tr("keys-arrows") } else { shown(row) };
+        let has = |verb: Verb| {
+            (nodes || !verb.is_for_nodes()) && (scene.ui.hall.is_none() || verb != Verb::Hint)
+        };
+        let rows: Vec<_> =
+            TABLE.iter().filter(|row| row.place == *place && has(row.verb)).collect();
+        let name =
+            |row: &Row| if row.verb == Verb::Time { scene.tr("keys-arrows") } else { shown(row) };
         let texts = rows.iter().map(|row| match row.verb {
             Verb::PageDown if scene.ui.hall.is_some() => scene.tr("short-go-on"),
             Verb::PageUp if scene.ui.hall.is_some() => scene.tr("verb-time"),
@@ -83,11 +87,13 @@ fn keys(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
         let fits = texts.iter().all(|text| keys + columns(text) < half);
         let beside = if fits { rows.len().div_ceil(2) } else { rows.len() };
         let cell = |i: usize, room: usize| {
-            let text = texts.get(i).map_or(String::new(), |text| left(text, room.saturating_sub(keys)));
+            let text =
+                texts.get(i).map_or(String::new(), |text| left(text, room.saturating_sub(keys)));
             let key = rows.get(i).map_or(String::new(), |row| left(&name(row), keys));
             [scene.span(Paint::Bright, key), scene.span(Paint::Text, text)]
         };
-        lines.push(Line::from(scene.span(Paint::Dim, scene.tr(&format!("where-{}", place.name())))));
+        lines
+            .push(Line::from(scene.span(Paint::Dim, scene.tr(&format!("where-{}", place.name())))));
         lines.extend((0..beside).map(|i| match fits {
             true => Line::from_iter(cell(i, half).into_iter().chain(cell(i + beside, half))),
             false => Line::from_iter(cell(i, width)),
@@ -107,19 +113,30 @@ fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     head.extend(verdict.map(|verdict| scene.span(Paint::Text, format!("  {verdict}"))));
     let mut lines = wrap(&head, width);
     lines.push(Line::default());
-    let dim = |text: String, less| wrap(&Line::from(scene.span(Paint::Dim, text)), width.saturating_sub(less));
+    let dim = |text: String, less| {
+        wrap(&Line::from(scene.span(Paint::Dim, text)), width.saturating_sub(less))
+    };
     let first = chain.first().map(|event| &event.what);
-    if !matches!(first, Some(What::Command { .. } | What::Typed { .. } | What::Raft(RaftEvent::Asked { .. }))) {
+    if !matches!(
+        first,
+        Some(What::Command { .. } | What::Typed { .. } | What::Raft(RaftEvent::Asked { .. }))
+    ) {
         lines.extend(dim(scene.tr("why-older"), 0));
     }
     let whole = |event: &Event| {
         let line = events::line(scene, event, names, usize::from(u16::MAX));
-        wrap(&Line::from_iter(line.spans.into_iter().map(|span| scene.span(Paint::Bright, span.content))), width)
+        wrap(
+            &Line::from_iter(
+                line.spans.into_iter().map(|span| scene.span(Paint::Bright, span.content)),
+            ),
+            width,
+        )
     };
     for (i, event) in chain.iter().enumerate() {
         lines.extend(whole(event));
         let rule = events::paper(&scene.ui.texts, event);
-        let again = chain.get(i + 1).is_some_and(|next| events::paper(&scene.ui.texts, next) == rule);
+        let again =
+            chain.get(i + 1).is_some_and(|next| events::paper(&scene.ui.texts, next) == rule);
         for mut line in rule.filter(|_| !again).into_iter().flat_map(|rule| dim(rule, 13)) {
             line.spans.insert(0, Span::raw(" ".repeat(13)));
             lines.push(line);
@@ -129,8 +146,13 @@ fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     lines.extend(logs(scene, event, width).unwrap_or_default());
     let then = scene.ui.past.at(event.seq);
     let world = then.as_ref().map_or(scene.world, |then| &then.world);
-    let missing = picture::missing_majority(scene, world).or_else(|| picture::lacks(&Scene { world, ..*scene }, event));
-    let breaks = if chain.len() == 1 && events::refuses(event) { events::breaks(scene, event) } else { Vec::new() };
+    let missing = picture::missing_majority(scene, world)
+        .or_else(|| picture::lacks(&Scene { world, ..*scene }, event));
+    let breaks = if chain.len() == 1 && events::refuses(event) {
+        events::breaks(scene, event)
+    } else {
+        Vec::new()
+    };
     if !breaks.is_empty() || missing.is_some() {
         lines.push(Line::default());
         let stood = if scene.world.raft.nodes.is_empty() { "why-before" } else { "why-broken" };
@@ -145,16 +167,22 @@ fn logs(scene: &Scene<'_>, event: &Event, width: usize) -> Option<Vec<Line<'stat
     // What is removed was there until then.
     let then = scene.ui.past.at(event.seq - 1)?.world;
     let other = match &event.what {
-        What::Raft(RaftEvent::Vote { candidate, why, .. }) if why == "log_not_up_to_date" => candidate,
+        What::Raft(RaftEvent::Vote { candidate, why, .. }) if why == "log_not_up_to_date" => {
+            candidate
+        }
         What::Raft(RaftEvent::Refused { leader, .. }) => leader,
-        What::Raft(RaftEvent::Truncated { .. }) => then.raft.nodes.get(&event.who)?.leader.as_ref()?,
+        What::Raft(RaftEvent::Truncated { .. }) => {
+            then.raft.nodes.get(&event.who)?.leader.as_ref()?
+        }
         _ => return None,
     };
     let log = |name: &String| {
         let node = then.raft.nodes.get(name)?;
         let newest = log::newest(&then, name, node);
         let is_all = node.log.len() == newest.iter().filter(|cell| cell.entry.is_some()).count();
-        let mut spans = vec![scene.span(Paint::Bright, format!("{name}  {}", if is_all { "  " } else { "… " }))];
+        let mut spans = vec![
+            scene.span(Paint::Bright, format!("{name}  {}", if is_all { "  " } else { "… " })),
+        ];
         for Cell { width, entry } in newest {
             spans.push(match entry {
                 Some((text, term, fate)) => {
@@ -165,7 +193,9 @@ fn logs(scene: &Scene<'_>, event: &Event, width: usize) -> Option<Vec<Line<'stat
             spans.push(" ".into());
         }
         let blanks = [("index", node.last().into()), ("term", node.last_term().into())];
-        spans.push(scene.span(Paint::Text, format!(" {}", scene.ui.texts.with("why-log-ends", &blanks))));
+        spans.push(
+            scene.span(Paint::Text, format!(" {}", scene.ui.texts.with("why-log-ends", &blanks))),
+        );
         Some(Line::from(spans))
     };
     let said = wrap(&Line::from(scene.span(Paint::Dim, scene.tr("why-logs"))), width);

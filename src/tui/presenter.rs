@@ -42,7 +42,8 @@ impl Ui {
         }
         let (open, lines) = (self.question(), lesson.commands(self.texts.lang()));
         let questions = lesson.questions(self.texts.lang());
-        let left = (hall.asks..questions.len()).filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)));
+        let left = (hall.asks..questions.len())
+            .filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)));
         let asks = left.filter(|_| open.is_some()).nth(usize::from(hall.told.is_none()));
         // Where only the step's beginning helps, its questions are asked again.
         let told = lesson.is_told_for_good();
@@ -50,10 +51,12 @@ impl Ui {
             return Some(Next::Wish(if hall.again && !told { Wish::Skip } else { Wish::Undo }));
         }
         let offer = self.offer();
-        let first = self.first(world, lesson, if let Some(Offer::Line(line)) = &offer { line } else { "" });
+        let first =
+            self.first(world, lesson, if let Some(Offer::Line(line)) = &offer { line } else { "" });
         // What was undone since bears an answer out no more, and what is still to come not yet.
         let done = lines.iter().filter(|line| line.done).count();
-        let stands = |truth: &&Truth| truth.plain || lesson.holds || (1..lines.len()).contains(&done);
+        let stands =
+            |truth: &&Truth| truth.plain || lesson.holds || (1..lines.len()).contains(&done);
         if first.is_none()
             && (hall.told.is_none() || asks.is_none())
             && let Some(question) = &open
@@ -63,11 +66,17 @@ impl Ui {
         }
         Some(match (&lesson.phase, offer) {
             // The hall is asked before the answer stands there.
-            (Phase::Acting, _) if first.is_none() && asks.is_some() => Next::Ask(asks.unwrap_or_default()),
+            (Phase::Acting, _) if first.is_none() && asks.is_some() => {
+                Next::Ask(asks.unwrap_or_default())
+            }
             (Phase::Stuck(_), _) => Next::Wish(Wish::Skip),
             (Phase::Showing, _) => Next::Wait("guide-showing"),
             // Whatever waits in frozen time waits for ever.
-            (Phase::Acting, _) if self.shell.runs() && world.frozen && self.now > hall.ended + NOTES => Next::Stop,
+            (Phase::Acting, _)
+                if self.shell.runs() && world.frozen && self.now > hall.ended + NOTES =>
+            {
+                Next::Stop
+            }
             (Phase::Acting, _) if self.shell.runs() => Next::Wait("hall-busy"),
             (Phase::Acting, None) => Next::Wait("hall-notes"),
             (Phase::Acting, _) if self.now < hall.ended + NOTES => Next::Wait("hall-notes"),
@@ -83,8 +92,10 @@ impl Ui {
             (_, Some(Offer::Line(line))) => Next::Line(line),
             (_, Some(Offer::Do(Verb::Next))) => Next::Wish(Wish::Next),
             (_, Some(Offer::Do(Verb::Back))) => {
-                let next =
-                    self.cards.get(self.card + 1).filter(|next| hall.over && next.lab.picture == lesson.lab.picture);
+                let next = self
+                    .cards
+                    .get(self.card + 1)
+                    .filter(|next| hall.over && next.lab.picture == lesson.lab.picture);
                 next.map_or(Next::End, |next| Next::Lab(next.lab.id.clone()))
             }
             (_, Some(Offer::Wait(why @ ("check-running" | "guide-preparing")))) => Next::Wait(why),
@@ -98,7 +109,9 @@ impl Ui {
 
     /// Whether something is left that only frozen time can show: messages that are carried by hand.
     fn is_by_hand(&self, lesson: &View) -> bool {
-        let left = |command: &CommandLine| !command.done && !["lab thaw", "lab status"].contains(&&*command.line);
+        let left = |command: &CommandLine| {
+            !command.done && !["lab thaw", "lab status"].contains(&&*command.line)
+        };
         let still = lesson.step().setup.contains(&Action::Still);
         still && !lesson.holds && lesson.commands(self.texts.lang()).iter().any(left)
     }
@@ -106,27 +119,40 @@ impl Ui {
     /// Whether a command that is left means a leader that leads no more.
     fn is_outdated(world: &World, lesson: &View) -> bool {
         let Some(kept) = lesson.record.steps.get(&lesson.step().id) else { return false };
-        let leads = |name| world.runs(name) && world.raft.nodes.get(name).is_some_and(|node| node.role == Role::Leader);
+        let leads = |name| {
+            world.runs(name)
+                && world.raft.nodes.get(name).is_some_and(|node| node.role == Role::Leader)
+        };
         let left = lesson.step().lines.iter().enumerate().filter(|(i, _)| !kept.typed.contains(i));
-        let means = |role: &str| left.clone().any(|(_, one)| one.line.contains(&format!("{{{role}}}")));
-        kept.names.iter().any(|(role, name)| role.starts_with("leader") && means(role) && !leads(name))
+        let means =
+            |role: &str| left.clone().any(|(_, one)| one.line.contains(&format!("{{{role}}}")));
+        kept.names
+            .iter()
+            .any(|(role, name)| role.starts_with("leader") && means(role) && !leads(name))
     }
 
     /// What must come before this line, for somebody improvised: what the step does not do itself is put right.
     fn first(&self, world: &World, lesson: &View, line: &str) -> Option<String> {
         let step = lesson.step();
         let thaws = |command: &CommandLine| !command.done && command.line == "lab thaw";
-        let needs = |name: &str| !line.starts_with("lab kill") && line.split([' ', ',']).any(|word| word == name);
+        let needs = |name: &str| {
+            !line.starts_with("lab kill") && line.split([' ', ',']).any(|word| word == name)
+        };
         let is_still = step.setup.contains(&Action::Still);
         let is_missing = |name: &str| !world.runs(name) && (needs(name) || !step.does("kill"));
         let cuts = step.does("cut") || step.does("hold");
         let is_cut = !cuts && world.links.rules.iter().any(|(_, _, rule)| rule.cut || rule.held);
         match world.raft.nodes.iter().find(|(name, _)| is_missing(name)) {
             _ if lesson.holds && self.open_question().is_none() => None,
-            _ if world.frozen && !is_still && !lesson.commands(self.texts.lang()).iter().any(thaws) => {
+            _ if world.frozen
+                && !is_still
+                && !lesson.commands(self.texts.lang()).iter().any(thaws) =>
+            {
                 Some("lab thaw".into())
             }
-            Some((name, node)) => Some(format!("lab {} {name}", if node.alive { "resume" } else { "start" })),
+            Some((name, node)) => {
+                Some(format!("lab {} {name}", if node.alive { "resume" } else { "start" }))
+            }
             None => is_cut.then(|| "lab heal".into()),
         }
     }

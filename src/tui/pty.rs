@@ -18,7 +18,8 @@ use nix::sys::signal::{SigHandler, Signal, kill, signal};
 use nix::unistd::{Pid, setsid, tcgetpgrp};
 
 /// Names of programs that wait for the person: leaving them loses nothing.
-const SHELLS: [&str; 9] = ["sh", "bash", "dash", "zsh", "fish", "ash", "busybox", "ksh", "terrarium"];
+const SHELLS: [&str; 9] =
+    ["sh", "bash", "dash", "zsh", "fish", "ash", "busybox", "ksh", "terrarium"];
 
 /// A running shell. Dropping it hangs its terminal up.
 pub struct Pty {
@@ -139,7 +140,11 @@ fn take_terminal() -> io::Result<()> {
     }
     setsid()?;
     // SAFETY: no memory is handed over.
-    if unsafe { libc::ioctl(0, libc::TIOCSCTTY, 0) } < 0 { Err(io::Error::last_os_error()) } else { Ok(()) }
+    if unsafe { libc::ioctl(0, libc::TIOCSCTTY, 0) } < 0 {
+        Err(io::Error::last_os_error())
+    } else {
+        Ok(())
+    }
 }
 
 fn size(columns: u16, rows: u16) -> Winsize {

@@ -79,10 +79,14 @@ pub enum Spot {
 impl Pulse {
     /// Begins anew from a whole picture.
     pub fn begin(&mut self, world: &World) {
-        let froze = |event: &Event| matches!(event.what, What::Clock { frozen: true, .. }).then_some(event.at);
+        let froze = |event: &Event| {
+            matches!(event.what, What::Clock { frozen: true, .. }).then_some(event.at)
+        };
         let since = || world.recent.iter().rev().find_map(froze).unwrap_or(world.at);
-        *self = Self { frozen_at: world.frozen.then(since), fast: world.is_fast(), ..Self::default() };
-        self.heard = world.raft.nodes.iter().map(|(name, n)| (name.clone(), (n.term, n.last()))).collect();
+        *self =
+            Self { frozen_at: world.frozen.then(since), fast: world.is_fast(), ..Self::default() };
+        self.heard =
+            world.raft.nodes.iter().map(|(name, n)| (name.clone(), (n.term, n.last()))).collect();
         for flying in &world.links.flying {
             self.send(&flying.message, flying.since, flying.held || world.frozen);
         }
@@ -122,7 +126,9 @@ impl Pulse {
             Link::Sent(message) => self.send(message, at, false),
             Link::Delivered { id } => end(id, false),
             Link::Dropped { id, .. } => end(id, true),
-            Link::Held { id } => self.flights.iter_mut().filter(|f| f.message.id == *id).for_each(|f| f.held = true),
+            Link::Held { id } => {
+                self.flights.iter_mut().filter(|f| f.message.id == *id).for_each(|f| f.held = true)
+            }
             Link::Rule { .. } => {}
         }
     }
@@ -139,7 +145,8 @@ impl Pulse {
         *from = (term(message), matched(message).unwrap_or(from.1));
         // At full speed what is sent again and again, for nobody answers, is no news either.
         let again = |f: &Flight| {
-            (&f.message.from, &f.message.to, &f.message.note) == (&message.from, &message.to, &message.note)
+            (&f.message.from, &f.message.to, &f.message.note)
+                == (&message.from, &message.to, &message.note)
         };
         if self.fast && !held && (said == Said::Beat || self.flights.iter().any(again)) {
             return;
@@ -154,7 +161,10 @@ impl Pulse {
 
     /// The messages to draw at wall time `now`, oldest first.
     pub fn spots(&self, world: &World, now: u64) -> Vec<(&Flight, Spot)> {
-        self.flights.iter().filter_map(|flight| Some((flight, self.spot(flight, world, now)?))).collect()
+        self.flights
+            .iter()
+            .filter_map(|flight| Some((flight, self.spot(flight, world, now)?)))
+            .collect()
     }
 
     fn spot(&self, flight: &Flight, world: &World, now: u64) -> Option<Spot> {
@@ -163,7 +173,9 @@ impl Pulse {
             None if flight.held || self.frozen_at.is_some() => Some(Spot::Held),
             Some((at, true)) => seen(at).then_some(Spot::Lost),
             Some((_, false)) if flight.said == Said::Beat => None,
-            Some((at, false)) => (seen(flight.sent) || now < at + SEEN / 3).then_some(Spot::Way(1.0)),
+            Some((at, false)) => {
+                (seen(flight.sent) || now < at + SEEN / 3).then_some(Spot::Way(1.0))
+            }
             None => {
                 let whole = world.flight_us(&flight.message.from, &flight.message.to).max(1);
                 Some(Spot::Way((self.elapsed(flight.sent, now) as f64 / whole as f64).min(1.0)))
@@ -209,9 +221,15 @@ impl Pulse {
             _ => None,
         };
         let runs = !self.fast && self.frozen_at.is_none();
-        let mut timers = world.raft.nodes.values().filter(|n| runs && n.alive).filter_map(|n| n.timer);
+        let mut timers =
+            world.raft.nodes.values().filter(|n| runs && n.alive).filter_map(|n| n.timer);
         let bars = timers.any(|t| self.share(t, now) < 1.0).then_some((now / BARS + 1) * BARS);
-        self.flights.iter().filter_map(flight).chain(bars).min().map(|at| at.max(now + self.pace(world, now)))
+        self.flights
+            .iter()
+            .filter_map(flight)
+            .chain(bars)
+            .min()
+            .map(|at| at.max(now + self.pace(world, now)))
     }
 }
 
@@ -232,7 +250,16 @@ mod tests {
 
     fn sent(at: u64) -> Event {
         let (id, from, to) = ("n1#1".into(), "n1".into(), "n2".into());
-        event(at, What::Link(Link::Sent(Message { id, from, to, kind: "RequestVote".into(), note: "term 2".into() })))
+        event(
+            at,
+            What::Link(Link::Sent(Message {
+                id,
+                from,
+                to,
+                kind: "RequestVote".into(),
+                note: "term 2".into(),
+            })),
+        )
     }
 
     fn only(pulse: &Pulse, now: u64) -> Option<Spot> {
@@ -267,7 +294,10 @@ mod tests {
     #[test]
     fn the_dead_have_nothing_under_way() {
         let (mut pulse, mut world) = (Pulse::default(), World::default());
-        let ended = Event { who: "n1".into(), ..event(2, What::Process(Process::Ended { how: "killed".into() })) };
+        let ended = Event {
+            who: "n1".into(),
+            ..event(2, What::Process(Process::Ended { how: "killed".into() }))
+        };
         let clock = |at, frozen| event(at, What::Clock { speed: 1.0, frozen });
         for event in [clock(0, false), sent(1), ended, clock(3, true)] {
             pulse.see(&event);

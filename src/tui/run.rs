@@ -200,7 +200,8 @@ impl Loop {
         if self.due == Due::Soon {
             return Some(drawn + self.frame());
         }
-        self.moves.map(|at| Instant::now() + Duration::from_micros(at.saturating_sub(now()).max(1000)))
+        self.moves
+            .map(|at| Instant::now() + Duration::from_micros(at.saturating_sub(now()).max(1000)))
     }
 
     /// The time from one frame to the next, for what the world does.
@@ -218,7 +219,9 @@ impl Loop {
         let Self { screen, ui, world, .. } = self;
         screen.out.note("r", || format!("{}x{}", size.width, size.height))?;
         if let Some(lesson) = &ui.lesson {
-            screen.out.note("m", || format!("{}  {}", lesson.at + 1, lesson.title(ui.texts.lang())))?;
+            screen
+                .out
+                .note("m", || format!("{}  {}", lesson.at + 1, lesson.title(ui.texts.lang())))?;
         }
         screen.draw(|frame| view(world, ui, frame))
     }
@@ -232,14 +235,16 @@ impl Loop {
     fn input(&mut self, input: Option<io::Result<Input>>) -> io::Result<()> {
         self.due = Due::Now;
         match input {
-            Some(Ok(Input::Key(key))) if key.kind != KeyEventKind::Release => match self.answer.hear(key) {
-                Heard::Key => self.act(Action::Key(key)),
-                Heard::Part => Ok(()),
-                Heard::Light(light) => {
-                    self.ui.theme = self.settings.theme(light);
-                    Ok(())
+            Some(Ok(Input::Key(key))) if key.kind != KeyEventKind::Release => {
+                match self.answer.hear(key) {
+                    Heard::Key => self.act(Action::Key(key)),
+                    Heard::Part => Ok(()),
+                    Heard::Light(light) => {
+                        self.ui.theme = self.settings.theme(light);
+                        Ok(())
+                    }
                 }
-            },
+            }
             Some(Ok(Input::Paste(text))) => self.act(Action::Paste(text)),
             Some(Ok(_)) => Ok(()),
             // The terminal is gone.
@@ -321,7 +326,8 @@ impl Loop {
     fn list(&mut self) -> io::Result<()> {
         self.due = Due::Now;
         let folder = progress::folder();
-        let card = |lab: &Arc<Lab>| Card { lab: Arc::clone(lab), done: progress::peek(&folder, lab) };
+        let card =
+            |lab: &Arc<Lab>| Card { lab: Arc::clone(lab), done: progress::peek(&folder, lab) };
         let cards = self.course.labs.iter().map(card).collect();
         self.act(Action::Cards(cards))
     }
@@ -336,7 +342,9 @@ impl Loop {
     fn carry_out(&mut self, effect: Effect) -> io::Result<()> {
         match effect {
             Effect::Send(command) => self.send(command),
-            Effect::Report(what) => self.lab.iter().for_each(|lab| lab.client.report("shell", what.clone())),
+            Effect::Report(what) => {
+                self.lab.iter().for_each(|lab| lab.client.report("shell", what.clone()))
+            }
             Effect::Open(lab) if self.demo.is_some() => self.show(lab),
             // A student's own lab is left first; the list knows the next one.
             Effect::Open(_) if self.lab.is_some() => return self.leave(false),
@@ -366,7 +374,10 @@ impl Loop {
         let length = self.ui.texts.length(&progress::words(lab));
         let titled = self.course.labs.iter().find(|known| known.id == lab);
         let title = titled.map_or(lab, |lab| lab.title.get(self.ui.texts.lang()));
-        let saved = self.ui.texts.with("explain-saved", &[("lab", title.into()), ("length", length.into())]);
+        let saved = self
+            .ui
+            .texts
+            .with("explain-saved", &[("lab", title.into()), ("length", length.into())]);
         let failed = |why: String| format!("terrarium explain {lab}: {why}");
         self.act(Action::Replied(match ended {
             Ok(ended) if ended.success() => Ok(saved),
@@ -379,15 +390,30 @@ impl Loop {
     fn aside(&self, told: &'static str, words: Vec<String>) {
         let (mail, texts) = (self.mail.clone(), self.ui.texts);
         std::thread::spawn(move || {
-            let ran = std::env::current_exe().and_then(|exe| Command::new(exe).args(words).output());
+            let ran =
+                std::env::current_exe().and_then(|exe| Command::new(exe).args(words).output());
             let told = match ran {
                 Ok(ran) if ran.status.success() => {
-                    let file = String::from_utf8_lossy(&ran.stdout).lines().next().unwrap_or_default().to_owned();
-                    let file = std::env::current_dir().unwrap_or_default().join(file).display().to_string();
+                    let file = String::from_utf8_lossy(&ran.stdout)
+                        .lines()
+                        .next()
+                        .unwrap_or_default()
+                        .to_owned();
+                    let file = std::env::current_dir()
+                        .unwrap_or_default()
+                        .join(file)
+                        .display()
+                        .to_string();
                     // What is still to do is said on standard error.
-                    let more = if told == "report-written" { String::from_utf8_lossy(&ran.stderr) } else { "".into() };
+                    let more = if told == "report-written" {
+                        String::from_utf8_lossy(&ran.stderr)
+                    } else {
+                        "".into()
+                    };
                     let more = more.lines().next().unwrap_or_default();
-                    Ok(format!("{more}  {}", texts.with(told, &[("file", file.into())])).trim_start().to_owned())
+                    Ok(format!("{more}  {}", texts.with(told, &[("file", file.into())]))
+                        .trim_start()
+                        .to_owned())
                 }
                 Ok(ran) => Err(String::from_utf8_lossy(&ran.stderr).trim().to_owned()),
                 Err(why) => Err(why.to_string()),
@@ -401,7 +427,10 @@ impl Loop {
         let mail = self.mail.clone();
         // What comes of it one sees in the picture.
         lab.client.send("screen", command, move |outcome| {
-            outcome.err().into_iter().for_each(|why| drop(mail.send(Mail::Act(Action::Replied(Err(why))))));
+            outcome
+                .err()
+                .into_iter()
+                .for_each(|why| drop(mail.send(Mail::Act(Action::Replied(Err(why))))));
         });
     }
 
@@ -442,7 +471,9 @@ impl Loop {
 fn signals(mail: &UnboundedSender<Mail>) -> io::Result<()> {
     for number in [libc::SIGTERM, libc::SIGHUP, libc::SIGINT, libc::SIGCONT, libc::SIGTSTP] {
         let (mut signal, mail) = (signal(SignalKind::from_raw(number))?, mail.clone());
-        tokio::spawn(async move { while signal.recv().await.is_some() && mail.send(Mail::Signal(number)).is_ok() {} });
+        tokio::spawn(async move {
+            while signal.recv().await.is_some() && mail.send(Mail::Signal(number)).is_ok() {}
+        });
     }
     Ok(())
 }

@@ -26,8 +26,9 @@ pub struct Scene<'a> {
 impl<'a> Scene<'a> {
     /// What is looked at: `world` is the picture of now.
     pub fn new(world: &'a World, ui: &'a Ui) -> Self {
-        let (world, now, pulse) =
-            ui.moment.as_ref().map_or((world, ui.now, &ui.pulse), |moment| (&moment.world, moment.now, &moment.pulse));
+        let (world, now, pulse) = ui.moment.as_ref().map_or((world, ui.now, &ui.pulse), |moment| {
+            (&moment.world, moment.now, &moment.pulse)
+        });
         Self { world, now, pulse, past: ui.moment.is_some() && (ui.lent || ui.replay), ui }
     }
 

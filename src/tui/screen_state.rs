@@ -206,10 +206,9 @@ impl Ui {
     /// The question that a digit answers now: one that was just answered wrong, else the first without an answer, else one that
     /// came out otherwise, else one that has not come out yet, for whoever thinks again; only where it is to be seen.
     pub fn question(&self) -> Option<QuestionLine> {
-        let lesson = self
-            .lesson
-            .as_ref()
-            .filter(|lesson| lesson.phase != Phase::Passed && !lesson.state(lesson.at).is_shown())?;
+        let lesson = self.lesson.as_ref().filter(|lesson| {
+            lesson.phase != Phase::Passed && !lesson.state(lesson.at).is_shown()
+        })?;
         let mut questions = lesson.questions(self.texts.lang());
         let rank = |question: &QuestionLine| match question.outcome {
             Outcome::Otherwise(_) if self.was_answered_last(question) => 0,
@@ -222,9 +221,16 @@ impl Ui {
         };
         if let Some(hall) = &self.hall {
             // Each is asked before anything is done; then all look at the first whose answer is there.
-            let open = || (0..questions.len()).filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)));
-            let came_out = |at: &usize| !self.shell.runs() && lesson.truth(&questions[*at].id).is_some();
-            let at = open().find(|at| *at >= hall.asks).or_else(|| open().find(came_out)).or_else(|| open().next())?;
+            let open = || {
+                (0..questions.len())
+                    .filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)))
+            };
+            let came_out =
+                |at: &usize| !self.shell.runs() && lesson.truth(&questions[*at].id).is_some();
+            let at = open()
+                .find(|at| *at >= hall.asks)
+                .or_else(|| open().find(came_out))
+                .or_else(|| open().next())?;
             return Some(questions.swap_remove(at));
         }
         // Who thinks again means the last answer.
@@ -232,13 +238,18 @@ impl Ui {
             let question = &questions[*at];
             (rank(question), !self.was_answered_last(question))
         })?;
-        (rank(&questions[at]) < if self.is_narrow() { 4 } else { 5 }).then(|| questions.swap_remove(at))
+        (rank(&questions[at]) < if self.is_narrow() { 4 } else { 5 })
+            .then(|| questions.swap_remove(at))
     }
 
     /// Whether a digit answers the question: not one that is out of sight, nor one whose answer a hall has been told or is about to see.
     pub fn hears(&self) -> bool {
-        let is_seen = self.whole == Whole::None && !matches!(self.page, Some(Page::Signs | Page::Keys));
-        let free = !self.lent && self.typing.is_none() && self.page.is_none() && self.shell.begins(self.now);
+        let is_seen =
+            self.whole == Whole::None && !matches!(self.page, Some(Page::Signs | Page::Keys));
+        let free = !self.lent
+            && self.typing.is_none()
+            && self.page.is_none()
+            && self.shell.begins(self.now);
         is_seen && self.hall.as_ref().is_none_or(|hall| free && hall.told.is_none())
     }
 
@@ -255,7 +266,8 @@ impl Ui {
     /// Whether a question of this step has not come out yet, answered or not.
     pub fn wonders(&self) -> bool {
         let questions = self.lesson.iter().flat_map(|lesson| lesson.questions(self.texts.lang()));
-        !self.passed() && questions.into_iter().any(|question| !matches!(question.outcome, Outcome::AsSaid(_)))
+        !self.passed()
+            && questions.into_iter().any(|question| !matches!(question.outcome, Outcome::AsSaid(_)))
     }
 
     /// What was asked for or came last, and so matters more than the question that is open.
@@ -271,7 +283,9 @@ impl Ui {
     pub fn offer(&self) -> Option<Offer> {
         let lesson = self.lesson.as_ref()?;
         match lesson.phase {
-            Phase::Passed => Some(Offer::Do(if self.is_last_step() { Verb::Back } else { Verb::Next })),
+            Phase::Passed => {
+                Some(Offer::Do(if self.is_last_step() { Verb::Back } else { Verb::Next }))
+            }
             Phase::Checking => Some(Offer::Wait("check-running")),
             Phase::Preparing => Some(Offer::Wait("guide-preparing")),
             Phase::Stuck(_) => Some(Offer::Wait("offer-again")),
@@ -281,19 +295,28 @@ impl Ui {
                 let commands = lesson.commands(lang);
                 // The picture says it already, and a hall has no room for so many words.
                 let fits = |one: &&CommandLine| self.hall.is_none() || one.line != "lab status";
-                let other = || commands.iter().filter(fits).find(|one| !one.done && !one.waits).cloned();
-                let next = lesson.next_command(lang).and_then(|next| if fits(&&next) { Some(next) } else { other() });
+                let other =
+                    || commands.iter().filter(fits).find(|one| !one.done && !one.waits).cloned();
+                let next = lesson
+                    .next_command(lang)
+                    .and_then(|next| if fits(&&next) { Some(next) } else { other() });
                 Some(match next {
                     Some(next) => Offer::Line(next.line),
                     None if lesson.phase == Phase::Showing => Offer::Wait("guide-showing"),
                     None if lesson.is_lost(lang) => Offer::Wait("offer-mend"),
                     None if self.open_question().is_some() => Offer::Wait("offer-answer"),
                     // What went wrong again and again is not offered.
-                    None if lesson.misses() && !lesson.failed.is_empty() => Offer::Wait("offer-mend"),
-                    None if !lesson.holds && lesson.step().lines.iter().any(|line| line.exercise) => {
+                    None if lesson.misses() && !lesson.failed.is_empty() => {
+                        Offer::Wait("offer-mend")
+                    }
+                    None if !lesson.holds
+                        && lesson.step().lines.iter().any(|line| line.exercise) =>
+                    {
                         Offer::Wait("offer-exercise")
                     }
-                    None if lesson.misses() || !lesson.holds && !commands.is_empty() => Offer::Wait("offer-watch"),
+                    None if lesson.misses() || !lesson.holds && !commands.is_empty() => {
+                        Offer::Wait("offer-watch")
+                    }
                     None => Offer::Do(Verb::Check),
                 })
             }
@@ -316,7 +339,8 @@ impl Ui {
     pub fn wakes(&self, world: &World) -> Option<u64> {
         let lab = matches!(self.place, Place::Lab(_));
         let seen = lab && self.layout(world).panes.iter().any(|p| p.0 == PaneId::Cluster);
-        let next = (seen && self.moment.is_none()).then(|| self.pulse.next(world, self.now)).flatten();
+        let next =
+            (seen && self.moment.is_none()).then(|| self.pulse.next(world, self.now)).flatten();
         let letter = self.typing.as_ref().map(|typing| typing.next);
         let due = self.hall.as_ref().map(|hall| hall.ended + NOTES);
         next.into_iter()
@@ -355,7 +379,9 @@ pub enum Matter {
 
 /// The digits that answer a question. Where its choices are numbers (`3`, `3 votes`) each is its own.
 pub fn digits(question: &QuestionLine) -> Vec<char> {
-    let number = |text: &str| text.split(|c: char| !c.is_ascii_digit()).next().unwrap_or_default().parse::<char>().ok();
+    let number = |text: &str| {
+        text.split(|c: char| !c.is_ascii_digit()).next().unwrap_or_default().parse::<char>().ok()
+    };
     let own: Option<Vec<char>> = question.choices.iter().map(|(_, text)| number(text)).collect();
     let distinct = |own: &Vec<char>| own.iter().collect::<BTreeSet<_>>().len() == own.len();
     own.filter(distinct).unwrap_or_else(|| ('1'..='9').take(question.choices.len()).collect())

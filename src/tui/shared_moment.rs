@@ -64,7 +64,9 @@ impl Replay {
         }
         let plays = |verb: &Verb| matches!(verb, Verb::Time | Verb::Decisive | Verb::Freeze);
         if find(Where::Menu, key).is_some_and(|verb| plays(&verb) || LOOKS.contains(&verb)) {
-            if key.code == KeyCode::Char(' ') && self.ui.moment.as_ref().is_some_and(|at| at.seq == self.world.seq) {
+            if key.code == KeyCode::Char(' ')
+                && self.ui.moment.as_ref().is_some_and(|at| at.seq == self.world.seq)
+            {
                 self.ui.moment = self.ui.past.first();
             }
             (self.ui.page, self.ui.lent) = (None, true);
@@ -84,10 +86,12 @@ impl Replay {
 
     /// What was typed by then stands in the shell.
     fn shell(&mut self) {
-        let (area, then) = (self.ui.layout(&self.world).shell, self.ui.moment.as_ref().map(|moment| moment.seq));
+        let (area, then) =
+            (self.ui.layout(&self.world).shell, self.ui.moment.as_ref().map(|moment| moment.seq));
         self.ui.shell.reset();
         self.ui.shell.fit(area.width, area.height);
-        let typed: Vec<_> = self.typed.iter().filter(|event| then.is_none_or(|then| event.seq <= then)).collect();
+        let typed: Vec<_> =
+            self.typed.iter().filter(|event| then.is_none_or(|then| event.seq <= then)).collect();
         for event in &typed[typed.len().saturating_sub(area.height.into())..] {
             if let What::Typed { line, output, .. } = &event.what {
                 let text = format!("# {line}\n{output}").trim_end().replace('\n', "\r\n") + "\r\n";
@@ -120,7 +124,11 @@ pub fn run(file: &Path) -> io::Result<()> {
         replay.act(Action::Resize(size.width, size.height));
         replay.act(Action::Time(now()));
         screen.draw(|frame| view(&replay.world, &replay.ui, frame))?;
-        let wait = if replay.ui.plays.is_some() { Duration::from_micros(FRAME) } else { Duration::from_secs(3600) };
+        let wait = if replay.ui.plays.is_some() {
+            Duration::from_micros(FRAME)
+        } else {
+            Duration::from_secs(3600)
+        };
         if !poll(wait)? {
             continue;
         }

@@ -94,13 +94,18 @@ impl Shell {
 
     /// Gives the terminal this size, and a shell if there is none. Tells whether that was news.
     pub fn fit(&mut self, columns: u16, rows: u16) -> bool {
-        let (Some(c), Some(r)) = (NonZeroU16::new(columns), NonZeroU16::new(rows)) else { return false };
+        let (Some(c), Some(r)) = (NonZeroU16::new(columns), NonZeroU16::new(rows)) else {
+            return false;
+        };
         if self.size() == (columns, rows) {
             return false;
         }
         match &mut self.parser {
             Some(parser) => parser.set_size(r, c),
-            None => self.parser = Some(vt100::Parser::new_with_callbacks(r, c, SCROLLBACK, Answers::default())),
+            None => {
+                self.parser =
+                    Some(vt100::Parser::new_with_callbacks(r, c, SCROLLBACK, Answers::default()))
+            }
         }
         true
     }
@@ -120,9 +125,12 @@ impl Shell {
                 Piece::Typed(line) => typed.push(line),
                 Piece::Prompt => {
                     let (row, column) = parser.screen().cursor_position();
-                    self.prompt = Some((parser.screen().scrollback_len() + usize::from(row), column));
+                    self.prompt =
+                        Some((parser.screen().scrollback_len() + usize::from(row), column));
                 }
-                Piece::Runs => self.command = self.prompt.take().map_or(self.command, |prompt| prompt.0),
+                Piece::Runs => {
+                    self.command = self.prompt.take().map_or(self.command, |prompt| prompt.0)
+                }
             }
         }
         (std::mem::take(&mut parser.callbacks_mut().0), typed)
@@ -146,7 +154,8 @@ impl Shell {
         let row = u16::try_from(line.checked_sub(screen.scrollback_len())?).ok()?;
         let (now, width) = (screen.cursor_position(), screen.size().1.get());
         let behind = screen.contents_between(now.0, now.1, now.0, width);
-        (now >= (row, column) && behind.trim().is_empty()).then(|| screen.contents_between(row, column, now.0, now.1))
+        (now >= (row, column) && behind.trim().is_empty())
+            .then(|| screen.contents_between(row, column, now.0, now.1))
     }
 
     /// Whether a program runs in it.
@@ -158,7 +167,9 @@ impl Shell {
     pub fn is_another(&self) -> bool {
         let at_prompt = |screen: &vt100::Screen| {
             let (row, column) = screen.cursor_position();
-            ["# ", "$ "].iter().any(|end| screen.contents_between(row, 0, row, column).ends_with(end))
+            ["# ", "$ "]
+                .iter()
+                .any(|end| screen.contents_between(row, 0, row, column).ends_with(end))
         };
         self.runs() && !self.is_whole_screen() && self.screen().is_some_and(at_prompt)
     }
@@ -171,7 +182,8 @@ impl Shell {
     /// Whether a key at this moment begins a line. Who types fast is ahead of the echo, and what came since may have been
     /// something else. A shell that has not written anything yet is about to have a prompt.
     pub fn begins(&self, now: u64) -> bool {
-        let starts = !self.touched && self.screen().is_some_and(|screen| screen.contents().is_empty());
+        let starts =
+            !self.touched && self.screen().is_some_and(|screen| screen.contents().is_empty());
         (starts || self.is_at_prompt()) && now >= self.typed + ECHO
     }
 
@@ -266,7 +278,10 @@ fn function(n: u8) -> Vec<u8> {
 /// Arrows and their neighbours, with modifiers as xterm counts them.
 fn special(code: KeyCode, modifiers: KeyModifiers, application: bool) -> Vec<u8> {
     let held = |m, n: u8| if modifiers.contains(m) { n } else { 0 };
-    let modifier = 1 + held(KeyModifiers::SHIFT, 1) + held(KeyModifiers::ALT, 2) + held(KeyModifiers::CONTROL, 4);
+    let modifier = 1
+        + held(KeyModifiers::SHIFT, 1)
+        + held(KeyModifiers::ALT, 2)
+        + held(KeyModifiers::CONTROL, 4);
     let letter = match code {
         KeyCode::Up => 'A',
         KeyCode::Down => 'B',

@@ -4,10 +4,13 @@ use std::io::{self, Write, stdout};
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 
 use crossterm::cursor::{Hide, Show};
-use crossterm::event::{DisableBracketedPaste, EnableBracketedPaste, KeyCode, KeyEvent, KeyModifiers};
+use crossterm::event::{
+    DisableBracketedPaste, EnableBracketedPaste, KeyCode, KeyEvent, KeyModifiers,
+};
 use crossterm::style::Print;
 use crossterm::terminal::{
-    self, BeginSynchronizedUpdate, Clear, ClearType, EndSynchronizedUpdate, EnterAlternateScreen, LeaveAlternateScreen,
+    self, BeginSynchronizedUpdate, Clear, ClearType, EndSynchronizedUpdate, EnterAlternateScreen,
+    LeaveAlternateScreen,
 };
 use crossterm::{execute, queue};
 use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, kill, sigaction};
@@ -132,7 +135,9 @@ impl Answer {
             (_, KeyCode::Char(']')) if alt => self.heard = Some(String::new()),
             (Some(_), KeyCode::Char('\\')) if alt => return self.end(),
             (Some(_), KeyCode::Char('g')) if control => return self.end(),
-            (Some(heard), KeyCode::Char(c)) if "0123456789abcdefABCDEF;rg:/".contains(c) => heard.push(c),
+            (Some(heard), KeyCode::Char(c)) if "0123456789abcdefABCDEF;rg:/".contains(c) => {
+                heard.push(c)
+            }
             _ => {
                 self.heard = None;
                 return Heard::Key;
@@ -147,7 +152,8 @@ impl Answer {
             let most = 16f64.powi(i32::try_from(hex.len()).unwrap_or(1)) - 1.0;
             u16::from_str_radix(hex, 16).map(|n| f64::from(n) / most)
         };
-        let parts: Result<Vec<f64>, _> = heard.trim_start_matches("11;rgb:").split('/').map(part).collect();
+        let parts: Result<Vec<f64>, _> =
+            heard.trim_start_matches("11;rgb:").split('/').map(part).collect();
         match parts.as_deref() {
             Ok([r, g, b]) => Heard::Light(0.2126 * r + 0.7152 * g + 0.0722 * b > 0.5),
             _ => Heard::Part,
@@ -196,7 +202,9 @@ mod tests {
     fn heard(answer: &mut Answer, text: &str) -> Vec<Heard> {
         let key = |c, modifiers| KeyEvent::new(KeyCode::Char(c), modifiers);
         let end = [key('\\', KeyModifiers::ALT)];
-        let keys = [key(']', KeyModifiers::ALT)].into_iter().chain(text.chars().map(|c| key(c, KeyModifiers::NONE)));
+        let keys = [key(']', KeyModifiers::ALT)]
+            .into_iter()
+            .chain(text.chars().map(|c| key(c, KeyModifiers::NONE)));
         keys.chain(end).map(|k| answer.hear(k)).collect()
     }
 

@@ -87,9 +87,15 @@ impl Texts {
     pub fn list(&self, names: &[&str]) -> String {
         match names {
             [first @ .., before, last] => {
-                let first: String =
-                    first.iter().map(|name| self.with("list-more", &[("name", (*name).into())])).collect();
-                first + &self.with("list-last", &[("before", (*before).into()), ("last", (*last).into())])
+                let first: String = first
+                    .iter()
+                    .map(|name| self.with("list-more", &[("name", (*name).into())]))
+                    .collect();
+                first
+                    + &self.with(
+                        "list-last",
+                        &[("before", (*before).into()), ("last", (*last).into())],
+                    )
             }
             _ => names.concat(),
         }
@@ -97,10 +103,13 @@ impl Texts {
 
     /// What the world said in English, in this language: the text `said-…` whose English words it is.
     pub fn of_english(&self, said: &str) -> String {
-        let all = LANGUAGES[0].2.lines().filter(|_| self.0 > 0).filter_map(|line| line.split_once(" = "));
+        let all =
+            LANGUAGES[0].2.lines().filter(|_| self.0 > 0).filter_map(|line| line.split_once(" = "));
         let mut all = all.filter(|(id, _)| id.starts_with("said-"));
         let found = all.find_map(|(id, english)| {
-            let parts = blanks(english, said)?.into_iter().map(|(name, part)| (name, self.of_english(part).into()));
+            let parts = blanks(english, said)?
+                .into_iter()
+                .map(|(name, part)| (name, self.of_english(part).into()));
             Some(self.with(id, &parts.collect::<Vec<_>>()))
         });
         found.unwrap_or_else(|| said.into())
@@ -112,9 +121,15 @@ impl Texts {
     }
 
     /// The text in this language, or else in English.
-    fn format(&self, id: &str, args: &FluentArgs, missing: &mut Vec<FluentError>) -> Option<String> {
+    fn format(
+        &self,
+        id: &str,
+        args: &FluentArgs,
+        missing: &mut Vec<FluentError>,
+    ) -> Option<String> {
         let mut bundles = [self.0, 0].into_iter().map(|index| &*BUNDLES[index]);
-        let (bundle, pattern) = bundles.find_map(|bundle| Some((bundle, bundle.get_message(id)?.value()?)))?;
+        let (bundle, pattern) =
+            bundles.find_map(|bundle| Some((bundle, bundle.get_message(id)?.value()?)))?;
         Some(bundle.format_pattern(pattern, Some(args), missing).into_owned())
     }
 }
@@ -147,7 +162,11 @@ pub fn size(bytes: u64) -> String {
     while n >= 1024.0 && unit + 1 < UNITS.len() {
         (n, unit) = (n / 1024.0, unit + 1);
     }
-    if unit == 0 || n >= 10.0 { format!("{n:.0} {}", UNITS[unit]) } else { format!("{n:.1} {}", UNITS[unit]) }
+    if unit == 0 || n >= 10.0 {
+        format!("{n:.0} {}", UNITS[unit])
+    } else {
+        format!("{n:.1} {}", UNITS[unit])
+    }
 }
 
 #[cfg(test)]
@@ -198,10 +217,17 @@ mod tests {
             include_str!("../world/command.rs"),
             include_str!("../world/moment.rs"),
         ];
-        for (id, text) in LANGUAGES[0].2.lines().filter_map(|line| line.strip_prefix("said-")?.split_once(" = ")) {
-            for words in text.split("{ $").map(|part| part.split_once(" }").map_or(part, |(_, words)| words)) {
+        for (id, text) in
+            LANGUAGES[0].2.lines().filter_map(|line| line.strip_prefix("said-")?.split_once(" = "))
+        {
+            for words in
+                text.split("{ $").map(|part| part.split_once(" }").map_or(part, |(_, words)| words))
+            {
                 let words = words.trim_matches(['`', ' ']);
-                assert!(sources.iter().any(|source| source.contains(words)), "said-{id}: nobody says {words:?}");
+                assert!(
+                    sources.iter().any(|source| source.contains(words)),
+                    "said-{id}: nobody says {words:?}"
+                );
             }
         }
     }

@@ -289,7 +289,9 @@ impl Theme {
     fn sixteen(self, paint: Paint) -> Color {
         let palette = self.palette();
         match paint {
-            Paint::Lit(t) | Paint::Half(t) | Paint::Mid(t) | Paint::Dark(t) | Paint::Soft(t) => palette.terms[hue(t)].2,
+            Paint::Lit(t) | Paint::Half(t) | Paint::Mid(t) | Paint::Dark(t) | Paint::Soft(t) => {
+                palette.terms[hue(t)].2
+            }
             Paint::Good => palette.sixteen[0],
             Paint::Bad | Paint::Refusal => palette.sixteen[1],
             _ => Color::Reset,
@@ -380,7 +382,9 @@ mod tests {
             Color::Indexed(i) => [cube((i - 16) / 36), cube((i - 16) / 6 % 6), cube((i - 16) % 6)],
             other => panic!("{other} has no known looks"),
         };
-        let linear = |c: f64| if c <= 10.0 { c / 255.0 / 12.92 } else { ((c / 255.0 + 0.055) / 1.055).powf(2.4) };
+        let linear = |c: f64| {
+            if c <= 10.0 { c / 255.0 / 12.92 } else { ((c / 255.0 + 0.055) / 1.055).powf(2.4) }
+        };
         0.2126 * linear(r) + 0.7152 * linear(g) + 0.0722 * linear(b)
     }
 
@@ -409,9 +413,14 @@ mod tests {
         ];
         let mut pale = Vec::new();
         for (ink, ground) in terms.chain(plain).chain(rest) {
-            for (name, depth) in ["dark", "light", "contrast"].into_iter().flat_map(|n| DEPTHS.map(|d| (n, d))) {
+            for (name, depth) in
+                ["dark", "light", "contrast"].into_iter().flat_map(|n| DEPTHS.map(|d| (n, d)))
+            {
                 let seen = contrast(Theme::new(name, depth).on(ink, ground));
-                pale.extend((seen < 4.0).then(|| format!("{name} {depth:?}: {ink:?} on {ground:?} has {seen:.2}")));
+                pale.extend(
+                    (seen < 4.0)
+                        .then(|| format!("{name} {depth:?}: {ink:?} on {ground:?} has {seen:.2}")),
+                );
             }
         }
         assert!(pale.is_empty(), "{}", pale.join("\n"));
@@ -438,7 +447,10 @@ mod tests {
                 let colour = |term| theme.of(paint(term)).fg.expect("a colour").to_string();
                 let mut colours: Vec<_> = (1..=8)
                     .map(colour)
-                    .chain([theme.of(Paint::Good), theme.of(Paint::Bad)].map(|s| s.fg.expect("a colour").to_string()))
+                    .chain(
+                        [theme.of(Paint::Good), theme.of(Paint::Bad)]
+                            .map(|s| s.fg.expect("a colour").to_string()),
+                    )
                     .collect();
                 colours.sort();
                 colours.dedup();

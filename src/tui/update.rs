@@ -55,7 +55,8 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
         Action::NoCards(why) => ui.no_cards = why,
         Action::Cards(cards) => {
             // At first on the lab that was begun and is not done, or was done last.
-            let begun = cards.iter().rposition(|card| card.done > 0 && card.done < card.lab.steps.len());
+            let begun =
+                cards.iter().rposition(|card| card.done > 0 && card.done < card.lab.steps.len());
             let begun = begun.or_else(|| cards.iter().rposition(|card| card.done > 0));
             let at = begun.filter(|_| ui.cards.is_empty()).unwrap_or(ui.card);
             ui.card = at.min(cards.len().saturating_sub(1));
@@ -69,7 +70,8 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
             effects.extend(demo::lesson(ui, world, old.as_deref()));
             if ui.lesson.as_ref().is_some_and(|lesson| lesson.phase.is_open()) {
                 let keys = std::mem::take(&mut ui.waits).into_iter();
-                effects.extend(keys.flat_map(|key| typing::key(ui, world, key)).collect::<Vec<_>>());
+                effects
+                    .extend(keys.flat_map(|key| typing::key(ui, world, key)).collect::<Vec<_>>());
             }
         }
         Action::Opened => {
@@ -144,7 +146,8 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     }
     if !ui.lent {
         // Whoever does something sees what comes of it, and may ask why about what was seen.
-        ui.decision = ui.moment.take().and_then(|moment| ui.past.decided(&moment).map(|event| event.seq));
+        ui.decision =
+            ui.moment.take().and_then(|moment| ui.past.decided(&moment).map(|event| event.seq));
         ui.plays = None;
     }
     match ui.place {
@@ -170,7 +173,11 @@ fn in_list(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
             return vec![Effect::Aside("report-written", vec!["report".into()])];
         }
         Verb::Tell => {
-            let lab = ui.cards.get(ui.card).filter(|card| !card.lab.explain.is_empty()).map(|card| card.lab.id.clone());
+            let lab = ui
+                .cards
+                .get(ui.card)
+                .filter(|card| !card.lab.explain.is_empty())
+                .map(|card| card.lab.id.clone());
             if lab.is_none() {
                 let text = ui.tr("tell-nothing");
                 ui.tell(Paint::Dim, text);
@@ -212,7 +219,8 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
         ui.matter = new.returned(lang).map(|_| Matter::Returned);
         return;
     };
-    let is_other = (old.at, &old.lab.id, old.record.attempt) != (new.at, &new.lab.id, new.record.attempt);
+    let is_other =
+        (old.at, &old.lab.id, old.record.attempt) != (new.at, &new.lab.id, new.record.attempt);
     if old.record.attempt != new.record.attempt {
         ui.past.begin(world);
     } else if is_other || new.phase == Phase::Preparing && old.phase != Phase::Preparing {
@@ -228,7 +236,9 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
     let news = if tried(&new) > tried(&old) {
         let passed = new.phase == Phase::Passed;
         let (paint, id) = match new.state(new.at) {
-            _ if !passed => (Paint::Bad, if new.has_reason() { "check-failed" } else { "offer-answer" }),
+            _ if !passed => {
+                (Paint::Bad, if new.has_reason() { "check-failed" } else { "offer-answer" })
+            }
             State::Shown => (Paint::Text, "check-shown"),
             _ => (Paint::Good, "check-passed"),
         };
@@ -249,7 +259,9 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
     } else if let Some(id) = answered(&old, &new, lang) {
         Some(Matter::Answer(id))
     } else {
-        if typed(&new) != typed(&old) && !matches!(ui.matter, Some(Matter::Answer(_) | Matter::Returned)) {
+        if typed(&new) != typed(&old)
+            && !matches!(ui.matter, Some(Matter::Answer(_) | Matter::Returned))
+        {
             ui.matter = new.mistake(lang).map(|_| Matter::Reason);
         }
         return;
@@ -260,8 +272,14 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
 /// The question that was just answered, or else one that has just come out as it was answered.
 fn answered(old: &View, new: &View, lang: Lang) -> Option<String> {
     let old = said(old, lang);
-    let is_old = |(id, chosen, _): &(String, String, bool)| old.iter().any(|old| (&old.0, &old.1) == (id, chosen));
-    said(new, lang).into_iter().filter(|said| !old.contains(said)).min_by_key(is_old).map(|said| said.0)
+    let is_old = |(id, chosen, _): &(String, String, bool)| {
+        old.iter().any(|old| (&old.0, &old.1) == (id, chosen))
+    };
+    said(new, lang)
+        .into_iter()
+        .filter(|said| !old.contains(said))
+        .min_by_key(is_old)
+        .map(|said| said.0)
 }
 
 /// The questions that are answered, with the answer, and whether it came out so.

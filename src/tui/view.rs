@@ -84,7 +84,9 @@ fn place(buffer: &mut Buffer) {
         if !symbol.is_ascii() && symbol.width() != symbol.width_cjk() {
             let (x, y) = buffer.pos_of(i);
             let placed = format!("{symbol}\x1b[{};{}H", y + 1, x + 2);
-            buffer[(x, y)].set_symbol(&placed).set_diff_option(CellDiffOption::ForcedWidth(NonZeroU16::MIN));
+            buffer[(x, y)]
+                .set_symbol(&placed)
+                .set_diff_option(CellDiffOption::ForcedWidth(NonZeroU16::MIN));
             if let Some(next) = buffer.cell_mut((x + 1, y)) {
                 next.set_diff_option(CellDiffOption::AlwaysUpdate);
             }
@@ -96,7 +98,10 @@ fn place(buffer: &mut Buffer) {
 fn small(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let size = format!("{}x{}", area.width, area.height);
     let text = scene.ui.texts.with("too-small", &[("size", size.into())]);
-    let short = [text.as_str(), "60x20", "60"].into_iter().find(|t| columns(t) <= area.width.into()).unwrap_or("");
+    let short = [text.as_str(), "60x20", "60"]
+        .into_iter()
+        .find(|t| columns(t) <= area.width.into())
+        .unwrap_or("");
     put(buffer, area, area.x, area.y + area.height / 2, short, scene.of(Paint::Bright));
 }
 
@@ -111,15 +116,24 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     };
     let steps = ui.lesson.as_ref().map_or(0, |lesson| lesson.lab.steps.len());
     let room = usize::from(area.width).saturating_sub(columns(&right) + steps + 8);
-    let mut x = put(buffer, area, area.x + 1, area.y, &clip(&title, room), scene.of(Paint::Bright)) + 3;
+    let mut x =
+        put(buffer, area, area.x + 1, area.y, &clip(&title, room), scene.of(Paint::Bright)) + 3;
     let end = area.right().saturating_sub(u16::try_from(columns(&right)).unwrap_or(0) + 1);
     // Where there is little room the marks stand close.
     let air = u16::from(usize::from(end.saturating_sub(x)) > 2 * steps + 3);
-    let marks = ui.lesson.iter().flat_map(|l| (0..steps).map(|i| (i, i == l.at, l.state(i), l.may_go_on(i))));
+    let marks = ui
+        .lesson
+        .iter()
+        .flat_map(|l| (0..steps).map(|i| (i, i == l.at, l.state(i), l.may_go_on(i))));
     for (i, here, state, was_passed) in marks {
         let (text, style) = match (here, state) {
-            (true, State::Passed) => (" ✓ ".into(), scene.on(Paint::Ink, Paint::Good).add_modifier(Modifier::BOLD)),
-            (true, _) => (format!(" {} ", i + 1), scene.on(Paint::Ink, Paint::Good).add_modifier(Modifier::BOLD)),
+            (true, State::Passed) => {
+                (" ✓ ".into(), scene.on(Paint::Ink, Paint::Good).add_modifier(Modifier::BOLD))
+            }
+            (true, _) => (
+                format!(" {} ", i + 1),
+                scene.on(Paint::Ink, Paint::Good).add_modifier(Modifier::BOLD),
+            ),
             (_, State::Passed) => ("✓".into(), scene.of(Paint::Good)),
             (_, State::Shown) => ("○".into(), scene.of(Paint::Dim)),
             _ if was_passed => ("✓".into(), scene.of(Paint::Dim)),
@@ -127,7 +141,14 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         };
         x = put(buffer, area, x, area.y, &text, style) + air;
     }
-    put(buffer, area, end, area.y, &right, scene.of(if scene.world.frozen { Paint::Bright } else { Paint::Dim }));
+    put(
+        buffer,
+        area,
+        end,
+        area.y,
+        &right,
+        scene.of(if scene.world.frozen { Paint::Bright } else { Paint::Dim }),
+    );
 }
 
 fn clock(scene: &Scene<'_>) -> String {
@@ -146,5 +167,12 @@ fn clock(scene: &Scene<'_>) -> String {
 fn opening(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
     let text = scene.tr("opening");
     let x = layout.body.width.saturating_sub(u16::try_from(columns(&text)).unwrap_or(0)) / 2;
-    put(buffer, layout.body, x, layout.body.y + layout.body.height / 2, &text, scene.of(Paint::Bright));
+    put(
+        buffer,
+        layout.body,
+        x,
+        layout.body.y + layout.body.height / 2,
+        &text,
+        scene.of(Paint::Bright),
+    );
 }

@@ -4,7 +4,9 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 /// The text without what a terminal would act upon.
 pub fn plain(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() && !['\n', '\t'].contains(&c) { '\u{fffd}' } else { c }).collect()
+    text.chars()
+        .map(|c| if c.is_control() && !['\n', '\t'].contains(&c) { '\u{fffd}' } else { c })
+        .collect()
 }
 
 /// How many columns a text takes.
@@ -39,8 +41,10 @@ pub fn clip(text: &str, width: usize) -> String {
 
 /// The end of a path, which tells more than its beginning.
 pub fn tail(path: &str, width: usize) -> String {
-    let cut = path.match_indices('/').map(|(at, _)| at).find(|at| columns(&path[*at..]) + 2 <= width);
-    cut.filter(|_| columns(path) > width).map_or_else(|| clip(path, width), |at| format!("⋅⋅{}", &path[at..]))
+    let cut =
+        path.match_indices('/').map(|(at, _)| at).find(|at| columns(&path[*at..]) + 2 <= width);
+    cut.filter(|_| columns(path) > width)
+        .map_or_else(|| clip(path, width), |at| format!("⋅⋅{}", &path[at..]))
 }
 
 /// `text` in exactly `width` columns, at the left.

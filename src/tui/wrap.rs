@@ -73,7 +73,9 @@ fn hang(glyphs: &[Glyph]) -> usize {
     let item = text.trim_start();
     let marker = match item.split_once(' ') {
         Some(("-" | "*" | "•" | ">" | "✓" | "✗" | "?", _)) => 2,
-        Some((number, _)) if number.ends_with('.') && number[..number.len() - 1].parse::<u32>().is_ok() => {
+        Some((number, _))
+            if number.ends_with('.') && number[..number.len() - 1].parse::<u32>().is_ok() =>
+        {
             number.len() + 1
         }
         _ => 0,

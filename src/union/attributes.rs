@@ -16,7 +16,11 @@ pub(super) fn show_change<B: Branch>(dir: &Node<B>, at: &BranchDir<B>) {
 
 /// Puts the times of a directory back, after a change inside that should not show.
 pub(super) fn keep_times<B: Branch>(at: &BranchDir<B>, kept: &Stat) {
-    let change = Change { atime: SetTime::At(kept.atime), mtime: SetTime::At(kept.mtime), ..Change::default() };
+    let change = Change {
+        atime: SetTime::At(kept.atime),
+        mtime: SetTime::At(kept.mtime),
+        ..Change::default()
+    };
     let _ = at.member.branch.change(At::Dir(&at.dir), &change);
 }
 
@@ -30,20 +34,30 @@ pub(super) fn dress<B: Branch>(
     stat: &Stat,
     full: bool,
 ) -> Result<()> {
-    to.branch.change(copy, &Change { uid: Some(stat.uid), gid: Some(stat.gid), ..Change::default() })?;
+    to.branch
+        .change(copy, &Change { uid: Some(stat.uid), gid: Some(stat.gid), ..Change::default() })?;
     if full {
         copy_xattrs(from, source, to, copy)?;
     }
     let mode = (stat.kind != Kind::Symlink).then_some(stat.mode);
     to.branch.change(copy, &Change { mode, ..Change::default() })?;
     if full {
-        let times = Change { atime: SetTime::At(stat.atime), mtime: SetTime::At(stat.mtime), ..Change::default() };
+        let times = Change {
+            atime: SetTime::At(stat.atime),
+            mtime: SetTime::At(stat.mtime),
+            ..Change::default()
+        };
         to.branch.change(copy, &times)?;
     }
     Ok(())
 }
 
-fn copy_xattrs<B: Branch>(from: &Member<B>, source: At<'_, B>, to: &Member<B>, copy: At<'_, B>) -> Result<()> {
+fn copy_xattrs<B: Branch>(
+    from: &Member<B>,
+    source: At<'_, B>,
+    to: &Member<B>,
+    copy: At<'_, B>,
+) -> Result<()> {
     let names = match from.branch.xattrs(source) {
         Err(Errno::EOPNOTSUPP) => return Ok(()),
         names => names?,

@@ -205,7 +205,14 @@ pub trait Branch: Send + Sync + 'static {
     /// Removes a name that is not a directory's.
     fn unlink(&self, at: &Self::Dir, name: &OsStr) -> Result<()>;
     fn rmdir(&self, at: &Self::Dir, name: &OsStr) -> Result<()>;
-    fn rename(&self, from: &Self::Dir, name: &OsStr, to: &Self::Dir, new: &OsStr, replace: Replace) -> Result<()>;
+    fn rename(
+        &self,
+        from: &Self::Dir,
+        name: &OsStr,
+        to: &Self::Dir,
+        new: &OsStr,
+        replace: Replace,
+    ) -> Result<()>;
     /// Opens a regular file for reading, or for reading and writing.
     fn open(&self, at: &Self::Dir, name: &OsStr, write: bool) -> Result<Self::File>;
     /// Opens the same file for writing too, whether or not it still has a name.

@@ -55,7 +55,8 @@ pub type Opener<'a, B> = dyn Fn(&str) -> Outcome<Candidate<B>> + 'a;
 impl<B: Branch> Union<B> {
     /// Applies the options of a mount.
     pub fn mount(&self, options: &[Opt], open: &Opener<'_, B>) -> Outcome {
-        let (branches, flags): (Vec<&Opt>, Vec<&Opt>) = options.iter().partition(|o| is_about_branches(o));
+        let (branches, flags): (Vec<&Opt>, Vec<&Opt>) =
+            options.iter().partition(|o| is_about_branches(o));
         flags.into_iter().for_each(|opt| self.set(opt));
         for opt in branches {
             self.apply(opt, open, true)?;
@@ -82,7 +83,9 @@ impl<B: Branch> Union<B> {
             Opt::Add(index, spec) => {
                 let count = self.members().len();
                 let index = usize::try_from(*index).ok().filter(|i| *i <= count);
-                let index = index.ok_or_else(|| Refused::new(Errno::EDOM, format!("the index is 0 to {count}")))?;
+                let index = index.ok_or_else(|| {
+                    Refused::new(Errno::EDOM, format!("the index is 0 to {count}"))
+                })?;
                 self.add(index, spec, open, fresh).map(drop)
             }
             Opt::Append(spec) => self.add(self.members().len(), spec, open, fresh).map(drop),
@@ -109,7 +112,13 @@ impl<B: Branch> Union<B> {
     }
 
     /// Adds a branch; whether it is one more.
-    fn add(&self, index: usize, spec: &BranchSpec, open: &Opener<'_, B>, fresh: bool) -> Outcome<bool> {
+    fn add(
+        &self,
+        index: usize,
+        spec: &BranchSpec,
+        open: &Opener<'_, B>,
+        fresh: bool,
+    ) -> Outcome<bool> {
         let candidate = open(&spec.path)?;
         let _change = self.changing();
         let members = self.members();
@@ -120,15 +129,22 @@ impl<B: Branch> Union<B> {
             }
             let why = match same {
                 true => format!("{} is a branch already", clash.path),
-                false => format!("{} lies in, above or on top of the branch {}", candidate.path, clash.path),
+                false => format!(
+                    "{} lies in, above or on top of the branch {}",
+                    candidate.path, clash.path
+                ),
             };
             return Err(Refused::new(Errno::EINVAL, why));
         }
         if members.len() >= MAX_BRANCHES {
-            return Err(Refused::new(Errno::ENOSPC, format!("a union has at most {MAX_BRANCHES} branches")));
+            return Err(Refused::new(
+                Errno::ENOSPC,
+                format!("a union has at most {MAX_BRANCHES} branches"),
+            ));
         }
         let read_only = self.settings().read_only;
-        let default = || Permission::plain(if index == 0 && !read_only { Access::Rw } else { Access::Ro });
+        let default =
+            || Permission::plain(if index == 0 && !read_only { Access::Rw } else { Access::Ro });
         let permission = spec.permission.unwrap_or_else(default);
         let space = candidate.branch.space().unwrap_or_default();
         if permission.access == Access::Rw && space.read_only {
@@ -154,11 +170,16 @@ impl<B: Branch> Union<B> {
     }
 
     /// The branch that a candidate is the same as, or nested with.
-    fn clash<'m>(&self, candidate: &Candidate<B>, members: &'m [Arc<Member<B>>]) -> Option<&'m Arc<Member<B>>> {
+    fn clash<'m>(
+        &self,
+        candidate: &Candidate<B>,
+        members: &'m [Arc<Member<B>>],
+    ) -> Option<&'m Arc<Member<B>>> {
         let root = candidate.branch.root();
         let key = candidate.branch.stat(At::Dir(&root)).ok().map(|s| s.key);
-        let nested =
-            |a: &str, b: &str| a == b || b.strip_prefix(a.trim_end_matches('/')).is_some_and(|r| r.starts_with('/'));
+        let nested = |a: &str, b: &str| {
+            a == b || b.strip_prefix(a.trim_end_matches('/')).is_some_and(|r| r.starts_with('/'))
+        };
         members.iter().find(|m| {
             nested(&m.path, &candidate.path)
                 || nested(&candidate.path, &m.path)
@@ -175,7 +196,9 @@ impl<B: Branch> Union<B> {
         }
         let candidate = open(path)?;
         let found = members.iter().find(|m| m.path == candidate.path).cloned();
-        found.ok_or_else(|| Refused::new(Errno::ENOENT, format!("{path} is no branch of this union")))
+        found.ok_or_else(|| {
+            Refused::new(Errno::ENOENT, format!("{path} is no branch of this union"))
+        })
     }
 
     fn delete(&self, path: &str, open: &Opener<'_, B>, fresh: bool) -> Outcome {
@@ -188,8 +211,11 @@ impl<B: Branch> Union<B> {
             return Err(Refused::new(Errno::EBUSY, format!("{} is the last branch", member.path)));
         }
         if let Some(user) = self.users(&member).first() {
-            let why =
-                format!("{} is in use: {} is open, mapped or somebody's working directory", member.path, shown(user));
+            let why = format!(
+                "{} is in use: {} is open, mapped or somebody's working directory",
+                member.path,
+                shown(user)
+            );
             return Err(Refused::new(Errno::EBUSY, why));
         }
         let mut shape = self.shape.write();
@@ -206,14 +232,22 @@ impl<B: Branch> Union<B> {
         let only_there = |node: &Arc<Node<B>>| {
             let state = node.state.read();
             match node.kind {
-                Kind::Dir => node.ino != ROOT && state.places.iter().all(|p| p.member.id == member.id),
+                Kind::Dir => {
+                    node.ino != ROOT && state.places.iter().all(|p| p.member.id == member.id)
+                }
                 _ => state.top.id == member.id,
             }
         };
         self.nodes().into_iter().filter(only_there).collect()
     }
 
-    fn modify(&self, path: &str, permission: Permission, open: &Opener<'_, B>, fresh: bool) -> Outcome {
+    fn modify(
+        &self,
+        path: &str,
+        permission: Permission,
+        open: &Opener<'_, B>,
+        fresh: bool,
+    ) -> Outcome {
         let member = match self.member_at(path, open) {
             Err(e) if e.errno == Errno::ENOENT && !fresh => return Ok(()),
             member => member?,
@@ -221,7 +255,10 @@ impl<B: Branch> Union<B> {
         let _change = self.changing();
         let before = member.permission();
         if permission.access == Access::Rw && member.fs_read_only {
-            return Err(Refused::new(Errno::EINVAL, format!("{}: rw on a read-only file system", member.path)));
+            return Err(Refused::new(
+                Errno::EINVAL,
+                format!("{}: rw on a read-only file system", member.path),
+            ));
         }
         member.permission.store(permission.pack(), Relaxed);
         if before.access != Access::Rw
@@ -270,7 +307,8 @@ impl<B: Branch> Union<B> {
             let mut state = root.state.write();
             (state.top, state.key, state.places) = (first.member, first.key, root_places.into());
         }
-        let mut dirs: Vec<_> = self.nodes().into_iter().filter(|n| n.kind == Kind::Dir && n.ino != ROOT).collect();
+        let mut dirs: Vec<_> =
+            self.nodes().into_iter().filter(|n| n.kind == Kind::Dir && n.ino != ROOT).collect();
         dirs.sort_by_cached_key(|n| depth(n));
         dirs.iter().for_each(|dir| self.merge_dir(dir, &members));
     }
@@ -313,7 +351,15 @@ impl<B: Branch> Union<B> {
 }
 
 fn is_about_branches(opt: &Opt) -> bool {
-    matches!(opt, Opt::Branches(_) | Opt::Add(..) | Opt::Append(_) | Opt::Prepend(_) | Opt::Del(_) | Opt::Mod(..))
+    matches!(
+        opt,
+        Opt::Branches(_)
+            | Opt::Add(..)
+            | Opt::Append(_)
+            | Opt::Prepend(_)
+            | Opt::Del(_)
+            | Opt::Mod(..)
+    )
 }
 
 fn renumber<B: Branch>(members: &[Arc<Member<B>>]) {

@@ -113,7 +113,9 @@ impl<B: Branch> Union<B> {
             let state = node.state.read();
             let (parent, name) = &copying.name;
             let named = |(p, n): &(Arc<Node<B>>, OsString)| n == name && p.ino == parent.ino;
-            state.top.id == copying.top.id && state.key == copying.from.stat.key && state.names.iter().any(named)
+            state.top.id == copying.top.id
+                && state.key == copying.from.stat.key
+                && state.names.iter().any(named)
         };
         if !unchanged {
             clear(&copying.at, &copying.temporary);
@@ -148,11 +150,20 @@ impl<B: Branch> Union<B> {
     }
 
     /// The moment at which a copy becomes the top copy.
-    fn take_place(&self, _changes: &mut Changes, node: &Arc<Node<B>>, copying: &Copying<B>) -> Result<()> {
+    fn take_place(
+        &self,
+        _changes: &mut Changes,
+        node: &Arc<Node<B>>,
+        copying: &Copying<B>,
+    ) -> Result<()> {
         let Copying { top, from, name: (_, name), at, temporary, .. } = copying;
         let target = &at.member;
         let kept = target.branch.stat(At::Dir(&at.dir))?;
-        let plink = if from.stat.nlink > 1 { self.link_plink(node, &from.stat, at, temporary) } else { None };
+        let plink = if from.stat.nlink > 1 {
+            self.link_plink(node, &from.stat, at, temporary)
+        } else {
+            None
+        };
         target.branch.rename(&at.dir, temporary, &at.dir, name, Replace::No)?;
         keep_times(at, &kept);
         let new = target.branch.stat(At::Name(&at.dir, name))?;
@@ -162,7 +173,14 @@ impl<B: Branch> Union<B> {
     }
 
     /// Remembers that the top copy of a node is another now.
-    fn moved_up(&self, node: &Arc<Node<B>>, target: &Arc<Member<B>>, old: &Stat, new: &Stat, plink: Option<Plink<B>>) {
+    fn moved_up(
+        &self,
+        node: &Arc<Node<B>>,
+        target: &Arc<Member<B>>,
+        old: &Stat,
+        new: &Stat,
+        plink: Option<Plink<B>>,
+    ) {
         {
             let mut state = node.state.write();
             (state.top, state.key, state.file) = (target.clone(), new.key, None);
@@ -182,7 +200,13 @@ impl<B: Branch> Union<B> {
     }
 
     /// Gives a copy its name among the pseudo-links; `None` if that cannot be: then the other names keep the old file.
-    fn link_plink(&self, node: &Node<B>, old: &Stat, at: &BranchDir<B>, temporary: &OsStr) -> Option<Plink<B>> {
+    fn link_plink(
+        &self,
+        node: &Node<B>,
+        old: &Stat,
+        at: &BranchDir<B>,
+        temporary: &OsStr,
+    ) -> Option<Plink<B>> {
         let branch = &at.member.branch;
         let dir = branch.dir(&branch.root(), OsStr::new(reserved_names::PLINK)).ok()?;
         let name = OsString::from(format!("{}.{}", node.ino, old.key.ino));
@@ -234,7 +258,14 @@ impl<B: Branch> Copying<B> {
             let source = top.branch.open(&from.dir, &from.name, false)?;
             B::copy(&source, copy, size.map_or(from.stat.size, |s| s.min(from.stat.size)))?;
         }
-        dress(top, At::Name(&from.dir, &from.name), &at.member, At::Name(&at.dir, temporary), &from.stat, true)
+        dress(
+            top,
+            At::Name(&from.dir, &from.name),
+            &at.member,
+            At::Name(&at.dir, temporary),
+            &from.stat,
+            true,
+        )
     }
 }
 
@@ -248,7 +279,9 @@ fn blank<B: Branch>(
     let branch = &at.member.branch;
     match from.stat.kind {
         Kind::File => return branch.create(&at.dir, temporary, 0o600).map(Some),
-        Kind::Symlink => branch.symlink(&at.dir, temporary, &top.branch.readlink(&from.dir, &from.name)?)?,
+        Kind::Symlink => {
+            branch.symlink(&at.dir, temporary, &top.branch.readlink(&from.dir, &from.name)?)?
+        }
         Kind::Dir => return Err(Errno::EISDIR),
         kind => branch.mknod(&at.dir, temporary, kind, 0o600, from.stat.rdev)?,
     }

@@ -50,7 +50,9 @@ impl<B: Branch> Union<B> {
             at => at?,
         };
         let (stat, file) = match new {
-            New::Dir(mode) => (self.make_dir(&mut changes, &at, name, mode, caller, &chosen, parent)?, None),
+            New::Dir(mode) => {
+                (self.make_dir(&mut changes, &at, name, mode, caller, &chosen, parent)?, None)
+            }
             _ => self.make_other(parent, &at, name, new, caller)?,
         };
         if chosen.whiteout {
@@ -60,12 +62,24 @@ impl<B: Branch> Union<B> {
         show_change(parent, &at);
         let places = match new {
             New::Dir(_) => {
-                vec![BranchDir { member: at.member.clone(), dir: at.member.branch.dir(&at.dir, name)?, key: stat.key }]
+                vec![BranchDir {
+                    member: at.member.clone(),
+                    dir: at.member.branch.dir(&at.dir, name)?,
+                    key: stat.key,
+                }]
             }
             _ => Vec::new(),
         };
-        let floor = if matches!(new, New::Dir(_)) { chosen.floor.or_else(|| Some(at.member.clone())) } else { None };
-        let made = self.adopt(parent, name, Found { top: at.member.clone(), depth: 0, stat, places, floor })?;
+        let floor = if matches!(new, New::Dir(_)) {
+            chosen.floor.or_else(|| Some(at.member.clone()))
+        } else {
+            None
+        };
+        let made = self.adopt(
+            parent,
+            name,
+            Found { top: at.member.clone(), depth: 0, stat, places, floor },
+        )?;
         if let Some(file) = file {
             self.keep_open(&made.0, file);
         }
@@ -142,7 +156,12 @@ impl<B: Branch> Union<B> {
     ///
     /// # Errors
     /// `EPERM` for directories and reserved names, `EROFS`, `EXDEV`; those of the branch.
-    pub fn link(&self, node: &Arc<Node<B>>, parent: &Arc<Node<B>>, name: &OsStr) -> Result<(Arc<Node<B>>, Stat)> {
+    pub fn link(
+        &self,
+        node: &Arc<Node<B>>,
+        parent: &Arc<Node<B>>,
+        name: &OsStr,
+    ) -> Result<(Arc<Node<B>>, Stat)> {
         reserved_names::check(name)?;
         if node.kind == Kind::Dir {
             return Err(Errno::EPERM);
@@ -157,7 +176,8 @@ impl<B: Branch> Union<B> {
         let chosen = self.place_new(&mut changes, parent, name, true, self.settings().create);
         // Below where the new name is hidden it would not be seen.
         let floor = chosen.as_ref().ok().and_then(|c| c.floor.clone());
-        let hidden = |member: &Member<B>| floor.as_ref().is_some_and(|floor| member.index() > floor.index());
+        let hidden =
+            |member: &Member<B>| floor.as_ref().is_some_and(|floor| member.index() > floor.index());
         let stay = top.writable() && !hidden(&top);
         let target = if stay {
             top.clone()

@@ -103,7 +103,12 @@ impl<B: Branch> Union<B> {
     }
 
     /// Changes attributes; copies up first. With `strip`, set-id bits of a file that is cut are cleared ([`Union::strip_ids`]).
-    pub fn set_attributes(&self, node: &Arc<Node<B>>, change: &Change, strip: Option<Outsider<'_>>) -> Result<Stat> {
+    pub fn set_attributes(
+        &self,
+        node: &Arc<Node<B>>,
+        change: &Change,
+        strip: Option<Outsider<'_>>,
+    ) -> Result<Stat> {
         self.make_writable(node, change.size)?;
         let mut change = *change;
         if change.size.is_some() {
@@ -158,7 +163,13 @@ impl<B: Branch> Union<B> {
     }
 
     /// Sets an extended attribute; copies up first.
-    pub fn set_xattr(&self, node: &Arc<Node<B>>, name: &OsStr, value: &[u8], flags: i32) -> Result<()> {
+    pub fn set_xattr(
+        &self,
+        node: &Arc<Node<B>>,
+        name: &OsStr,
+        value: &[u8],
+        flags: i32,
+    ) -> Result<()> {
         self.make_writable(node, None)?;
         node.default_acl.store(0, Relaxed);
         self.with_top(node, |branch, at| branch.set_xattr(at, name, value, flags))
@@ -168,7 +179,9 @@ impl<B: Branch> Union<B> {
     /// system.
     pub fn remove_xattr(&self, node: &Arc<Node<B>>, name: &OsStr) -> Result<()> {
         match self.xattr(node, name) {
-            Err(Errno::ENODATA) if name.as_encoded_bytes().starts_with(b"system.posix_acl_") => return Ok(()),
+            Err(Errno::ENODATA) if name.as_encoded_bytes().starts_with(b"system.posix_acl_") => {
+                return Ok(());
+            }
             value => value?,
         };
         self.make_writable(node, None)?;
@@ -199,7 +212,10 @@ impl<B: Branch> Union<B> {
         }
         branch.change(At::Name(dir, name), &Change { uid, gid, ..Change::default() })?;
         if mode & 0o6000 != 0 && stat.kind != Kind::Symlink {
-            branch.change(At::Name(dir, name), &Change { mode: Some(stat.mode), ..Change::default() })?;
+            branch.change(
+                At::Name(dir, name),
+                &Change { mode: Some(stat.mode), ..Change::default() },
+            )?;
         }
         branch.stat(At::Name(dir, name))
     }
@@ -215,7 +231,11 @@ impl<B: Branch> Union<B> {
         if known > 0 {
             return known == 2;
         }
-        let has = at.member.branch.xattr(At::Dir(&at.dir), OsStr::new("system.posix_acl_default")).is_ok();
+        let has = at
+            .member
+            .branch
+            .xattr(At::Dir(&at.dir), OsStr::new("system.posix_acl_default"))
+            .is_ok();
         if self.settings().udba != Udba::Reval {
             parent.default_acl.store(1 + u8::from(has), Relaxed);
         }

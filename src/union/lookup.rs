@@ -58,7 +58,11 @@ pub(super) fn is_opaque<B: Branch>(place: &BranchDir<B>) -> Result<bool> {
 }
 
 /// Looks `name` up in merged places, from the place `from` on.
-pub(super) fn find<B: Branch>(places: &[BranchDir<B>], from: usize, name: &OsStr) -> Result<Option<Found<B>>> {
+pub(super) fn find<B: Branch>(
+    places: &[BranchDir<B>],
+    from: usize,
+    name: &OsStr,
+) -> Result<Option<Found<B>>> {
     let mut found: Option<Found<B>> = None;
     for (depth, place) in places.iter().enumerate().skip(from) {
         let last = depth + 1 == places.len();
@@ -146,7 +150,13 @@ impl<B: Branch> Union<B> {
         if stat.kind == Kind::Dir {
             return self.lookup(parent, name);
         }
-        let found = Found { top: place.member.clone(), depth: item.place(), stat, places: vec![], floor: None };
+        let found = Found {
+            top: place.member.clone(),
+            depth: item.place(),
+            stat,
+            places: vec![],
+            floor: None,
+        };
         let (node, shown) = self.adopt(parent, name, found)?;
         if told && !place.member.writable() && shown.key == stat.key {
             node.state.write().last = Some(Last::Seen(moment, stat));
@@ -183,14 +193,20 @@ impl<B: Branch> Union<B> {
     }
 
     /// The node for what was found, held once more: the one that is known by any copy's identity, or a new one.
-    pub(super) fn adopt(&self, parent: &Arc<Node<B>>, name: &OsStr, found: Found<B>) -> Result<(Arc<Node<B>>, Stat)> {
+    pub(super) fn adopt(
+        &self,
+        parent: &Arc<Node<B>>,
+        name: &OsStr,
+        found: Found<B>,
+    ) -> Result<(Arc<Node<B>>, Stat)> {
         let (mut found, anchor) = self.through_plink(found);
         if anchor.is_none() {
             self.adjust_links(&mut found.stat);
         }
         let mut table = self.table.lock();
         let keys: Vec<_> = found.places.iter().map(|p| p.key).chain([found.stat.key]).collect();
-        let known = keys.iter().find_map(|key| table.by_key(*key)).filter(|n| n.kind == found.stat.kind);
+        let known =
+            keys.iter().find_map(|key| table.by_key(*key)).filter(|n| n.kind == found.stat.kind);
         if let Some(node) = known {
             node.lookups.fetch_add(1, Relaxed);
             let stale = refresh(&node, parent, name, &found);
@@ -203,7 +219,8 @@ impl<B: Branch> Union<B> {
             return Ok((node, found.stat));
         }
         let number = table.number(found.stat.key);
-        let ino = if table.get(number).is_some() { table.exception(found.stat.key) } else { number };
+        let ino =
+            if table.get(number).is_some() { table.exception(found.stat.key) } else { number };
         let node = Arc::new(new_node(ino, parent, name, &found, anchor));
         node.lookups.fetch_add(1, Relaxed);
         table.insert(&node, keys);
@@ -244,7 +261,12 @@ impl<B: Branch> Union<B> {
 }
 
 /// Brings a known node up to date with what a look-up found; gives the identities that it had before.
-fn refresh<B: Branch>(node: &Node<B>, parent: &Arc<Node<B>>, name: &OsStr, found: &Found<B>) -> Vec<Key> {
+fn refresh<B: Branch>(
+    node: &Node<B>,
+    parent: &Arc<Node<B>>,
+    name: &OsStr,
+    found: &Found<B>,
+) -> Vec<Key> {
     let floor = found.floor.clone().or_else(|| floor_of(parent));
     let mut state = node.state.write();
     let named = state.names.iter().any(|(p, n)| p.ino == parent.ino && n == name);
@@ -284,7 +306,13 @@ pub(super) fn floor_of<B: Branch>(parent: &Node<B>) -> Option<Arc<Member<B>>> {
     parent.state.read().floor.clone()
 }
 
-fn new_node<B: Branch>(ino: u64, parent: &Arc<Node<B>>, name: &OsStr, found: &Found<B>, anchor: Anchor<B>) -> Node<B> {
+fn new_node<B: Branch>(
+    ino: u64,
+    parent: &Arc<Node<B>>,
+    name: &OsStr,
+    found: &Found<B>,
+    anchor: Anchor<B>,
+) -> Node<B> {
     let places: BranchDirs<B> = found.places.clone().into();
     let state = State {
         names: vec![(parent.clone(), name.to_owned())],

@@ -118,7 +118,9 @@ impl Merged {
         items.sort_unstable_by_key(|item| item.cookie);
         let runs = items.chunk_by_mut(|a, b| a.cookie == b.cookie);
         runs.for_each(|run| run.sort_unstable_by(|a, b| self.rank(a).cmp(&self.rank(b))));
-        items.dedup_by(|later, earlier| later.cookie == earlier.cookie && self.name(later) == self.name(earlier));
+        items.dedup_by(|later, earlier| {
+            later.cookie == earlier.cookie && self.name(later) == self.name(earlier)
+        });
         items.retain(|item| item.what != What::Whiteout);
         part_clashes(&mut items);
         self.items = items;

@@ -43,7 +43,13 @@ impl<B: Branch> Union<B> {
     }
 
     /// Opens it for reading, if it is not open; where it was just found, unless that is not its top copy (a pseudo-link).
-    pub(super) fn hold_open(&self, node: &Arc<Node<B>>, found: &Found<B>, dir: &B::Dir, name: &OsStr) -> Result<()> {
+    pub(super) fn hold_open(
+        &self,
+        node: &Arc<Node<B>>,
+        found: &Found<B>,
+        dir: &B::Dir,
+        name: &OsStr,
+    ) -> Result<()> {
         let (open, here) = {
             let state = node.state.read();
             (state.file.is_some(), state.key == found.stat.key && state.top.id == found.top.id)

@@ -51,7 +51,12 @@ impl Permission {
 
 impl std::fmt::Display for Permission {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}{}", format!("{:?}", self.access).to_lowercase(), if self.wh { "+wh" } else { "" })
+        write!(
+            f,
+            "{}{}",
+            format!("{:?}", self.access).to_lowercase(),
+            if self.wh { "+wh" } else { "" }
+        )
     }
 }
 
@@ -117,7 +122,9 @@ impl Options {
 /// Why an option list was refused: one line that says what and what to try.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OptionError {
-    #[error("terrarium has no option \"{0}\"; branches are written dirs=DIR:DIR (see mount.aufs --help)")]
+    #[error(
+        "terrarium has no option \"{0}\"; branches are written dirs=DIR:DIR (see mount.aufs --help)"
+    )]
     Unknown(String),
     #[error("\"{0}\": {1}")]
     Bad(String, &'static str),
@@ -125,7 +132,9 @@ pub enum OptionError {
 
 pub fn parse(list: &str) -> Result<Options, OptionError> {
     let mut options = Options::default();
-    list.split(',').filter(|word| !word.is_empty()).try_for_each(|word| parse_one(word, &mut options))?;
+    list.split(',')
+        .filter(|word| !word.is_empty())
+        .try_for_each(|word| parse_one(word, &mut options))?;
     Ok(options)
 }
 
@@ -173,12 +182,20 @@ fn parse_one(word: &str, options: &mut Options) -> Result<(), OptionError> {
 }
 
 /// Options that are not the union's own, or not had.
-fn other(word: &str, key: &str, value: Option<&str>, options: &mut Options) -> Result<(), OptionError> {
+fn other(
+    word: &str,
+    key: &str,
+    value: Option<&str>,
+    options: &mut Options,
+) -> Result<(), OptionError> {
     match (key, value) {
         (_, None) if among(FLAGS, key) => options.flags.push(key.to_owned()),
         _ if among(IGNORED, word) => {}
         ("br" | "dirs" | "add" | "ins" | "append" | "prepend" | "del" | "mod", _) => {
-            return Err(OptionError::Bad(word.to_owned(), "needs a directory, as in append:/dir=ro"));
+            return Err(OptionError::Bad(
+                word.to_owned(),
+                "needs a directory, as in append:/dir=ro",
+            ));
         }
         ("create" | "udba", _) => return Err(OptionError::Bad(word.to_owned(), "needs a value")),
         (_, Some(_)) if among(IGNORED_KEYS, key) => {}
@@ -218,7 +235,9 @@ fn permission(words: &str, warnings: &mut Vec<String>) -> Permission {
     for word in words {
         match word {
             "wh" if permission.access != Access::Rw => permission.wh = true,
-            "wh" => warnings.push("branch attribute +wh means nothing on rw and is dropped".to_owned()),
+            "wh" => {
+                warnings.push("branch attribute +wh means nothing on rw and is dropped".to_owned())
+            }
             _ => warnings.push(format!("terrarium has no branch attribute +{word}: it is dropped")),
         }
     }
@@ -255,14 +274,16 @@ const MFS_SECS: u64 = 30;
 const MFS_SECS_MAX: u64 = 3600;
 
 fn create(word: &str, value: &str) -> Result<Create, OptionError> {
-    let (name, seconds) = value.split_once(':').map_or((value, None), |(name, seconds)| (name, Some(seconds)));
+    let (name, seconds) =
+        value.split_once(':').map_or((value, None), |(name, seconds)| (name, Some(seconds)));
     match (name, seconds) {
         ("tdp" | "top-down-parent", None) => Ok(Create::TopDownParent),
         ("rr" | "round-robin", None) => Ok(Create::RoundRobin),
         ("mfs" | "most-free-space", None) => Ok(Create::MostFree { secs: MFS_SECS }),
         ("mfs" | "most-free-space", Some(seconds)) => {
             let secs = seconds.parse().ok().filter(|secs| *secs <= MFS_SECS_MAX);
-            let secs = secs.ok_or_else(|| OptionError::Bad(word.to_owned(), "seconds are 0 to 3600"))?;
+            let secs =
+                secs.ok_or_else(|| OptionError::Bad(word.to_owned(), "seconds are 0 to 3600"))?;
             Ok(Create::MostFree { secs })
         }
         _ => Err(OptionError::Bad(word.to_owned(), "is tdp, rr or mfs")),

@@ -33,7 +33,9 @@ impl<B: Branch> Union<B> {
                 break;
             }
             let Some(plink) = plinks.get(&found.stat.key) else { break };
-            let Ok(mut stat) = plink.member.branch.stat(At::Name(&plink.dir, &plink.name)) else { break };
+            let Ok(mut stat) = plink.member.branch.stat(At::Name(&plink.dir, &plink.name)) else {
+                break;
+            };
             stat.nlink = shown_links(&stat, plink);
             anchor = Some((plink.dir.clone(), plink.name.clone()));
             found = Found { top: plink.member.clone(), stat, ..found };

@@ -97,7 +97,11 @@ mod tests {
         let one = |word: &str| {
             let kind = word.chars().next().unwrap();
             let free = word[1..].parse().unwrap_or(0);
-            Candidate { writable: kind.eq_ignore_ascii_case(&'w'), has_parent: kind.is_uppercase(), free }
+            Candidate {
+                writable: kind.eq_ignore_ascii_case(&'w'),
+                has_parent: kind.is_uppercase(),
+                free,
+            }
         };
         text.split_whitespace().map(one).collect()
     }
@@ -111,13 +115,22 @@ mod tests {
         let tdp = Create::TopDownParent;
         assert_eq!(create(tdp, "W R", None, 0), Some(0));
         assert_eq!(create(tdp, "w R", None, 0), Some(0), "the parent is made on the branch above");
-        assert_eq!(create(tdp, "r W", None, 0), Some(1), "the topmost branch that has the parent is writable");
-        assert_eq!(create(tdp, "R w", None, 0), None, "below the parent's top copy nothing may be written: EROFS");
+        assert_eq!(
+            create(tdp, "r W", None, 0),
+            Some(1),
+            "the topmost branch that has the parent is writable"
+        );
+        assert_eq!(
+            create(tdp, "R w", None, 0),
+            None,
+            "below the parent's top copy nothing may be written: EROFS"
+        );
     }
 
     #[test]
     fn round_robin_turns_over_the_writable_ones() {
-        let turns: Vec<_> = (0..4).map(|t| create(Create::RoundRobin, "W R W w", None, t).unwrap()).collect();
+        let turns: Vec<_> =
+            (0..4).map(|t| create(Create::RoundRobin, "W R W w", None, t).unwrap()).collect();
         assert_eq!(turns, [0, 2, 3, 0]);
     }
 

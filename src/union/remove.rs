@@ -25,10 +25,17 @@ impl<B: Branch> Union<B> {
         }
         let node = self.known(&found.stat);
         self.hold_last(node.as_ref(), &found, parent, name);
-        let removed =
-            self.take_away(&mut changes, parent, name, &found, |at| at.member.branch.unlink(&at.dir, name))?;
+        let removed = self.take_away(&mut changes, parent, name, &found, |at| {
+            at.member.branch.unlink(&at.dir, name)
+        })?;
         self.settle_plink(found.stat.key);
-        self.nameless_now(node.as_ref(), parent, name, removed && found.stat.nlink <= 1, found.stat.key);
+        self.nameless_now(
+            node.as_ref(),
+            parent,
+            name,
+            removed && found.stat.nlink <= 1,
+            found.stat.key,
+        );
         self.tell_removed(parent, name, removed.then(|| found.top.index()));
         Ok(())
     }
@@ -109,7 +116,13 @@ impl<B: Branch> Union<B> {
     }
 
     /// Keeps an object usable that is about to lose a name: its file is opened, or its attributes are kept.
-    pub(super) fn hold_last(&self, node: Option<&Arc<Node<B>>>, found: &Found<B>, parent: &Node<B>, name: &OsStr) {
+    pub(super) fn hold_last(
+        &self,
+        node: Option<&Arc<Node<B>>>,
+        found: &Found<B>,
+        parent: &Node<B>,
+        name: &OsStr,
+    ) {
         let Some(node) = node.filter(|n| n.lookups.load(Relaxed) > 0) else { return };
         if node.state.read().names.len() > 1 {
             return;
@@ -157,19 +170,28 @@ impl<B: Branch> Union<B> {
     }
 
     fn tell_removed(&self, parent: &Node<B>, name: &OsStr, branch: Option<usize>) {
-        self.tell(|| UnionEvent::Removed { at: self.at.clone(), path: parent.path_of(name), branch });
+        self.tell(|| UnionEvent::Removed {
+            at: self.at.clone(),
+            path: parent.path_of(name),
+            branch,
+        });
     }
 }
 
 /// The copies of a held directory that may lose their names stay usable.
 pub(super) fn keep_dir<B: Branch>(node: Option<&Node<B>>) {
     let places = node.map(Node::places);
-    let writable = places.iter().flat_map(|places| places.iter()).filter(|place| place.member.writable());
+    let writable =
+        places.iter().flat_map(|places| places.iter()).filter(|place| place.member.writable());
     writable.for_each(|place| place.member.branch.keep(&place.dir));
 }
 
 /// Whether something of the name below `places[depth]` would show if it were removed there.
-pub(super) fn shines_through<B: Branch>(places: &[BranchDir<B>], depth: usize, name: &OsStr) -> Result<bool> {
+pub(super) fn shines_through<B: Branch>(
+    places: &[BranchDir<B>],
+    depth: usize,
+    name: &OsStr,
+) -> Result<bool> {
     if depth + 1 >= places.len() || whited_out(&places[depth], name)? {
         return Ok(false);
     }
@@ -189,7 +211,11 @@ pub(super) fn remove_dir<B: Branch>(at: &BranchDir<B>, name: &OsStr, number: u16
 }
 
 /// Renames something to a free temporary name.
-pub(super) fn away<B: Branch>(at: &BranchDir<B>, name: &OsStr, number: u16) -> Result<std::ffi::OsString> {
+pub(super) fn away<B: Branch>(
+    at: &BranchDir<B>,
+    name: &OsStr,
+    number: u16,
+) -> Result<std::ffi::OsString> {
     let branch = &at.member.branch;
     for step in 0..u16::MAX {
         let temporary = reserved_names::temporary(name, number.wrapping_add(step));

@@ -35,7 +35,8 @@ impl<B: Branch> Union<B> {
         alive(to.parent)?;
         let source = self.found(from.parent, from.name)?;
         let target = find(&to.parent.places(), 0, to.name)?;
-        if replace != Replace::No && target.as_ref().is_some_and(|t| t.stat.key == source.stat.key) {
+        if replace != Replace::No && target.as_ref().is_some_and(|t| t.stat.key == source.stat.key)
+        {
             return Ok(());
         }
         self.check_rename(&source, target.as_ref(), to, replace)?;
@@ -73,7 +74,9 @@ impl<B: Branch> Union<B> {
             (Replace::No, ..) => Err(Errno::EEXIST),
             (Replace::Yes, true, false) => Err(Errno::ENOTDIR),
             (Replace::Yes, false, true) => Err(Errno::EISDIR),
-            (Replace::Yes, true, true) if !self.is_empty_dir(&target.places.clone().into())? => Err(Errno::ENOTEMPTY),
+            (Replace::Yes, true, true) if !self.is_empty_dir(&target.places.clone().into())? => {
+                Err(Errno::ENOTEMPTY)
+            }
             (Replace::Yes, ..) => Ok(()),
         }
     }
@@ -182,7 +185,8 @@ impl<B: Branch> Union<B> {
         target: Option<Found<B>>,
         member: &Arc<Member<B>>,
     ) -> Result<()> {
-        let (old_path, new_path) = (|| from.parent.path_of(from.name), || to.parent.path_of(to.name));
+        let (old_path, new_path) =
+            (|| from.parent.path_of(from.name), || to.parent.path_of(to.name));
         let at = self.bring(changes, from, source, member)?;
         let into = self.reach_dir(changes, to.parent, member)?;
         let node = self.now(from)?;
@@ -201,7 +205,9 @@ impl<B: Branch> Union<B> {
         }
         keep_dir(node.as_deref());
         let aside = match &target {
-            Some(t) if dir && t.top.id == member.id => Some(away(&into, to.name, changes.temporary)?),
+            Some(t) if dir && t.top.id == member.id => {
+                Some(away(&into, to.name, changes.temporary)?)
+            }
             _ => None,
         };
         if let Err(e) = member.branch.rename(&at.dir, from.name, &into.dir, to.name, Replace::Yes) {
@@ -211,7 +217,9 @@ impl<B: Branch> Union<B> {
             if hide {
                 let _ = self.remove_whiteout(&at, from.name, old_path);
             }
-            let _ = node.inspect(|node| node.places().iter().for_each(|place| lead(place, from.parent, from.name)));
+            let _ = node.inspect(|node| {
+                node.places().iter().for_each(|place| lead(place, from.parent, from.name))
+            });
             return Err(e);
         }
         if let Some(aside) = aside {
@@ -224,7 +232,8 @@ impl<B: Branch> Union<B> {
         if let Some(target) = target {
             let here = target.top.id == member.id;
             let shadowed = !here && self.clear_shadowed(to, &target);
-            let gone = (here || shadowed) && (target.stat.nlink <= 1 || target.stat.kind == Kind::Dir);
+            let gone =
+                (here || shadowed) && (target.stat.nlink <= 1 || target.stat.kind == Kind::Dir);
             self.settle_plink(target.stat.key);
             self.nameless_now(replaced.as_ref(), to.parent, to.name, gone, target.stat.key);
         }
@@ -256,7 +265,13 @@ impl<B: Branch> Union<B> {
     }
 
     /// A node has another name now, and of a directory only the copy on `member` moved.
-    fn renamed(&self, node: Option<&Arc<Node<B>>>, from: &Side<'_, B>, to: &Side<'_, B>, member: &Arc<Member<B>>) {
+    fn renamed(
+        &self,
+        node: Option<&Arc<Node<B>>>,
+        from: &Side<'_, B>,
+        to: &Side<'_, B>,
+        member: &Arc<Member<B>>,
+    ) {
         let Some(node) = node else { return };
         let mut lost = Vec::new();
         {
@@ -267,8 +282,11 @@ impl<B: Branch> Union<B> {
                 state.names.push((to.parent.clone(), to.name.to_owned()));
             }
             if node.kind == Kind::Dir {
-                lost.extend(state.places.iter().filter(|p| p.member.id != member.id).map(|p| p.key));
-                state.places = state.places.iter().filter(|p| p.member.id == member.id).cloned().collect();
+                lost.extend(
+                    state.places.iter().filter(|p| p.member.id != member.id).map(|p| p.key),
+                );
+                state.places =
+                    state.places.iter().filter(|p| p.member.id == member.id).cloned().collect();
                 state.floor = floor.or_else(|| Some(member.clone()));
                 state.places.iter().for_each(|place| lead(place, to.parent, to.name));
             }

@@ -75,7 +75,8 @@ mod tests {
     fn a_whiteout_hides_one_name_and_bookkeeping_hides_none() {
         assert_eq!(hides(".wh.a"), Some("a"));
         assert_eq!(hides(".wh..a"), Some(".a"), "a hidden file can be whited out");
-        for none in ["a", ".wh.", ".wh..", ".wh...", OPAQUE, BASE, PLINK, ORPHAN, ".wh..wh.a.00ff"] {
+        for none in ["a", ".wh.", ".wh..", ".wh...", OPAQUE, BASE, PLINK, ORPHAN, ".wh..wh.a.00ff"]
+        {
             assert_eq!(hides(none), None, "{none} hides nothing");
         }
     }

@@ -50,7 +50,11 @@ impl<B: Branch> Union<B> {
             }
         }
         let branches = self.candidates(changes, &shape.members, parent, policy.asks_space());
-        let question = Question { branches: &branches, limit: floor.as_ref().map(|m| m.index()), turn: changes.turn };
+        let question = Question {
+            branches: &branches,
+            limit: floor.as_ref().map(|m| m.index()),
+            turn: changes.turn,
+        };
         let member = shape.members[policy.choose(&question).ok_or(Errno::EROFS)?].clone();
         changes.turn += usize::from(!dir);
         let whiteout = hiding == Some(member.id);
@@ -89,7 +93,10 @@ impl<B: Branch> Union<B> {
         let places = parent.places();
         let has = |m: &Member<B>| places.iter().any(|p| p.member.id == m.id);
         let mut free = |m: &Member<B>| space.map_or(0, |secs| self.free_bytes(changes, m, secs));
-        members.iter().map(|m| Candidate { writable: m.writable(), has_parent: has(m), free: free(m) }).collect()
+        members
+            .iter()
+            .map(|m| Candidate { writable: m.writable(), has_parent: has(m), free: free(m) })
+            .collect()
     }
 
     fn free_bytes(&self, changes: &mut Changes, member: &Member<B>, secs: u64) -> u64 {
@@ -126,7 +133,13 @@ impl<B: Branch> Union<B> {
             let made = At::Name(&at.dir, temporary);
             if whiteout {
                 let dir = member.branch.dir(&at.dir, temporary)?;
-                member.branch.mknod(&dir, OsStr::new(reserved_names::OPAQUE), Kind::File, 0o444, 0)?;
+                member.branch.mknod(
+                    &dir,
+                    OsStr::new(reserved_names::OPAQUE),
+                    Kind::File,
+                    0o444,
+                    0,
+                )?;
             }
             dress(&top.member, At::Dir(&top.dir), member, made, &stat, up)?;
             member.branch.rename(&at.dir, temporary, &at.dir, &name, Replace::No)
@@ -198,7 +211,12 @@ impl<B: Branch> Union<B> {
     }
 
     /// A temporary name that is free in a directory.
-    pub(super) fn free_temporary(&self, changes: &mut Changes, at: &BranchDir<B>, name: &OsStr) -> Result<OsString> {
+    pub(super) fn free_temporary(
+        &self,
+        changes: &mut Changes,
+        at: &BranchDir<B>,
+        name: &OsStr,
+    ) -> Result<OsString> {
         for _ in 0..u16::MAX {
             changes.temporary = changes.temporary.wrapping_add(1);
             let temporary = reserved_names::temporary(name, changes.temporary);

@@ -8,34 +8,73 @@ use super::{Union, UnionEvent, reserved_names};
 
 impl<B: Branch> Union<B> {
     /// Hides a name on a branch from all below. A hard link of the base file, or, where that fails, a file of its own.
-    pub(super) fn make_whiteout(&self, at: &BranchDir<B>, name: &OsStr, path: impl FnOnce() -> String) -> Result<()> {
+    pub(super) fn make_whiteout(
+        &self,
+        at: &BranchDir<B>,
+        name: &OsStr,
+        path: impl FnOnce() -> String,
+    ) -> Result<()> {
         let (whiteout, branch) = (reserved_names::whiteout(name), &at.member.branch);
-        let linked = branch.link(&branch.root(), OsStr::new(reserved_names::BASE), &at.dir, &whiteout);
+        let linked =
+            branch.link(&branch.root(), OsStr::new(reserved_names::BASE), &at.dir, &whiteout);
         let made = linked.or_else(|error| match error {
             Errno::EEXIST => Err(error),
             _ => branch.mknod(&at.dir, &whiteout, Kind::File, 0o444, 0),
         });
-        let event = || UnionEvent::WhiteoutMade { at: self.at.clone(), path: path(), branch: at.member.index() };
+        let event = || UnionEvent::WhiteoutMade {
+            at: self.at.clone(),
+            path: path(),
+            branch: at.member.index(),
+        };
         self.tell_done(made, Errno::EEXIST, event)
     }
 
     /// Removes the whiteout of a name, if there is one.
-    pub(super) fn remove_whiteout(&self, at: &BranchDir<B>, name: &OsStr, path: impl FnOnce() -> String) -> Result<()> {
+    pub(super) fn remove_whiteout(
+        &self,
+        at: &BranchDir<B>,
+        name: &OsStr,
+        path: impl FnOnce() -> String,
+    ) -> Result<()> {
         let removed = at.member.branch.unlink(&at.dir, &reserved_names::whiteout(name));
-        let event = || UnionEvent::WhiteoutRemoved { at: self.at.clone(), path: path(), branch: at.member.index() };
+        let event = || UnionEvent::WhiteoutRemoved {
+            at: self.at.clone(),
+            path: path(),
+            branch: at.member.index(),
+        };
         self.tell_done(removed, Errno::ENOENT, event)
     }
 
     /// Marks the directory `name` in `at` opaque.
-    pub(super) fn make_opaque(&self, at: &BranchDir<B>, name: &OsStr, path: impl FnOnce() -> String) -> Result<()> {
+    pub(super) fn make_opaque(
+        &self,
+        at: &BranchDir<B>,
+        name: &OsStr,
+        path: impl FnOnce() -> String,
+    ) -> Result<()> {
         let branch = &at.member.branch;
-        let made = branch.mknod(&branch.dir(&at.dir, name)?, OsStr::new(reserved_names::OPAQUE), Kind::File, 0o444, 0);
-        let event = || UnionEvent::MadeOpaque { at: self.at.clone(), path: path(), branch: at.member.index() };
+        let made = branch.mknod(
+            &branch.dir(&at.dir, name)?,
+            OsStr::new(reserved_names::OPAQUE),
+            Kind::File,
+            0o444,
+            0,
+        );
+        let event = || UnionEvent::MadeOpaque {
+            at: self.at.clone(),
+            path: path(),
+            branch: at.member.index(),
+        };
         self.tell_done(made, Errno::EEXIST, event)
     }
 
     /// Reports what was done. That it was so `before` is no failure, and no news.
-    fn tell_done(&self, done: Result<()>, before: Errno, event: impl FnOnce() -> UnionEvent) -> Result<()> {
+    fn tell_done(
+        &self,
+        done: Result<()>,
+        before: Errno,
+        event: impl FnOnce() -> UnionEvent,
+    ) -> Result<()> {
         match done {
             Err(error) if error == before => Ok(()),
             done => done.map(|()| self.tell(event)),

@@ -93,7 +93,11 @@ impl Volume {
 
     /// The translator name of what the hash distributes over: `gv0-replicate-K` or, unreplicated, `gv0-client-N`.
     pub fn subvolume_name(&self, set: usize) -> String {
-        if self.is_replicated() { format!("{}-replicate-{set}", self.name) } else { self.client_name(set) }
+        if self.is_replicated() {
+            format!("{}-replicate-{set}", self.name)
+        } else {
+            self.client_name(set)
+        }
     }
 
     /// The value of an option that was set; `None` if it has its default (see [`super::options::value`]).
@@ -161,8 +165,17 @@ pub(in crate::volume) mod tests {
     #[test]
     fn counts_make_the_kind_and_the_names() {
         let (plain, three, six) = (volume(1, 4), volume(3, 3), volume(3, 6));
-        assert_eq!([&plain, &three, &six].map(|v| v.kind()), ["Distribute", "Replicate", "Distributed-Replicate"]);
-        assert_eq!(six.sets().map(|s| s[0].name()).collect::<Vec<_>>(), ["server1:/data/b", "server4:/data/b"]);
-        assert_eq!((plain.subvolume_name(2), six.subvolume_name(1)), ("gv0-client-2".into(), "gv0-replicate-1".into()));
+        assert_eq!(
+            [&plain, &three, &six].map(|v| v.kind()),
+            ["Distribute", "Replicate", "Distributed-Replicate"]
+        );
+        assert_eq!(
+            six.sets().map(|s| s[0].name()).collect::<Vec<_>>(),
+            ["server1:/data/b", "server4:/data/b"]
+        );
+        assert_eq!(
+            (plain.subvolume_name(2), six.subvolume_name(1)),
+            ("gv0-client-2".into(), "gv0-replicate-1".into())
+        );
     }
 }

@@ -44,7 +44,8 @@ impl Sender {
 pub fn open<T: DeserializeOwned>(body: &Bytes) -> io::Result<(T, Bytes)> {
     let wrong = |e: String| io::Error::new(io::ErrorKind::InvalidData, e);
     let length = body.first_chunk().map(|head| u32::from_be_bytes(*head) as usize);
-    let length = length.filter(|l| l + 4 <= body.len()).ok_or_else(|| wrong("a short frame".into()))?;
+    let length =
+        length.filter(|l| l + 4 <= body.len()).ok_or_else(|| wrong("a short frame".into()))?;
     let message = postcard::from_bytes(&body[4..4 + length]).map_err(|e| wrong(e.to_string()))?;
     Ok((message, body.slice(4 + length..)))
 }

@@ -46,7 +46,8 @@ impl Gfid {
 
     /// What a directory's handle points to, given the directory's parent and name: `../../pp/qq/<parent>/<name>`.
     pub fn target(parent: Self, name: &[u8]) -> Vec<u8> {
-        let mut target = format!("../../{:02x}/{:02x}/{parent}/", parent.0[0], parent.0[1]).into_bytes();
+        let mut target =
+            format!("../../{:02x}/{:02x}/{parent}/", parent.0[0], parent.0[1]).into_bytes();
         target.extend_from_slice(name);
         target
     }

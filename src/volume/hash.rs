@@ -17,7 +17,8 @@ pub fn davies_meyer(name: &[u8]) -> u32 {
     let blocks = name.chunks_exact(16);
     let tail = blocks.remainder();
     for block in blocks {
-        let word = |i: usize| u32::from_le_bytes([block[i], block[i + 1], block[i + 2], block[i + 3]]);
+        let word =
+            |i: usize| u32::from_le_bytes([block[i], block[i + 1], block[i + 2], block[i + 3]]);
         state = round(state, [word(0), word(4), word(8), word(12)], PART_ROUNDS);
     }
     let (h0, h1) = round(state, last_block(tail, name.len()), FULL_ROUNDS);
@@ -29,8 +30,12 @@ fn round((h0, h1): (u32, u32), [a0, a1, a2, a3]: [u32; 4], rounds: u32) -> (u32,
     let (mut b0, mut b1, mut sum) = (h0, h1, 0_u32);
     for _ in 0..rounds {
         sum = sum.wrapping_add(DELTA);
-        b0 = b0.wrapping_add((b1 << 4).wrapping_add(a0) ^ b1.wrapping_add(sum) ^ (b1 >> 5).wrapping_add(a1));
-        b1 = b1.wrapping_add((b0 << 4).wrapping_add(a2) ^ b0.wrapping_add(sum) ^ (b0 >> 5).wrapping_add(a3));
+        b0 = b0.wrapping_add(
+            (b1 << 4).wrapping_add(a0) ^ b1.wrapping_add(sum) ^ (b1 >> 5).wrapping_add(a1),
+        );
+        b1 = b1.wrapping_add(
+            (b0 << 4).wrapping_add(a2) ^ b0.wrapping_add(sum) ^ (b0 >> 5).wrapping_add(a3),
+        );
     }
     (h0.wrapping_add(b0), h1.wrapping_add(b1))
 }
@@ -105,7 +110,8 @@ mod tests {
     /// The regular expression is greedy, needs something between the dots and something behind the last one.
     #[test]
     fn temporary_names_are_munged() {
-        for (name, inner) in [(".a.b.c", "a.b"), (".hello.Xy12Ab", "hello"), (".bashrc", ".bashrc")] {
+        for (name, inner) in [(".a.b.c", "a.b"), (".hello.Xy12Ab", "hello"), (".bashrc", ".bashrc")]
+        {
             assert_eq!(munged(name.as_bytes()), inner.as_bytes());
         }
         for name in ["..x", ".x.", "a.b", ".", ".."] {

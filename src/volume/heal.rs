@@ -41,8 +41,12 @@ pub fn plan(shape: &Shape, kind: Kind, copies: &[Option<Inode>], choice: Option<
         return match (kind, choice) {
             (Kind::Entry, _) => Plan::Merge,
             (_, None) => Plan::SplitBrain,
-            (_, Some(choice)) => chosen(copies, holders, choice)
-                .map_or(Plan::SplitBrain, |source| Plan::Copy { source, sinks: blames.present() - Kids::one(source) }),
+            (_, Some(choice)) => {
+                chosen(copies, holders, choice).map_or(Plan::SplitBrain, |source| Plan::Copy {
+                    source,
+                    sinks: blames.present() - Kids::one(source),
+                })
+            }
         };
     }
     if kind == Kind::Entry && blames.accused(kind).is_empty() && blames.needs(kind) {
@@ -50,13 +54,18 @@ pub fn plan(shape: &Shape, kind: Kind, copies: &[Option<Inode>], choice: Option<
         return Plan::Merge;
     }
     let Some(source) = best(kind, &blames, copies, sources) else { return Plan::Nothing };
-    let differs = |i: &usize| *i != source && differ(kind, copies[source].as_ref(), copies[*i].as_ref());
+    let differs =
+        |i: &usize| *i != source && differ(kind, copies[source].as_ref(), copies[*i].as_ref());
     let accused = blames.accused(kind) & blames.present();
     let dirty: Kids = blames.present().iter().filter(|i| blames.dirty(*i).get(kind) > 0).collect();
     let undecided = if dirty.is_empty() { Kids::NONE } else { blames.present() };
     let differing: Kids = holders.iter().filter(differs).collect();
     let sinks = (accused | undecided | differing) - Kids::one(source);
-    if sinks.is_empty() && !blames.needs(kind) { Plan::Nothing } else { Plan::Copy { source, sinks } }
+    if sinks.is_empty() && !blames.needs(kind) {
+        Plan::Nothing
+    } else {
+        Plan::Copy { source, sinks }
+    }
 }
 
 /// Among sources: the biggest file, then most begun, then the newest; the first of equals.
@@ -67,7 +76,10 @@ fn best(kind: Kind, blames: &Blames, copies: &[Option<Inode>], sources: Kids) ->
         let time = if kind == Kind::Metadata { copy.iatt.ctime } else { copy.iatt.mtime };
         Some((size, blames.dirty(i).get(kind), time))
     };
-    sources.iter().filter(|i| copies[*i].is_some()).reduce(|a, b| if rank(b) > rank(a) { b } else { a })
+    sources
+        .iter()
+        .filter(|i| copies[*i].is_some())
+        .reduce(|a, b| if rank(b) > rank(a) { b } else { a })
 }
 
 /// Whether two copies differ in a way that shows without reading them.
@@ -75,7 +87,9 @@ fn differ(kind: Kind, a: Option<&Inode>, b: Option<&Inode>) -> bool {
     let (Some(a), Some(b)) = (a, b) else { return false };
     match kind {
         Kind::Data => a.iatt.is_file() && a.iatt.size != b.iatt.size,
-        Kind::Metadata => (a.iatt.mode, a.iatt.uid, a.iatt.gid) != (b.iatt.mode, b.iatt.uid, b.iatt.gid),
+        Kind::Metadata => {
+            (a.iatt.mode, a.iatt.uid, a.iatt.gid) != (b.iatt.mode, b.iatt.uid, b.iatt.gid)
+        }
         Kind::Entry => false,
     }
 }
@@ -83,7 +97,8 @@ fn differ(kind: Kind, a: Option<&Inode>, b: Option<&Inode>) -> bool {
 /// The copy that a choice picks, the first of equals; `None` if it picks none (no copy differs, or it is not there).
 pub fn chosen(copies: &[Option<Inode>], among: Kids, choice: Choice) -> Option<usize> {
     let only = |rank: &dyn Fn(&Inode) -> (u64, i64, u32)| {
-        let ranks: Vec<_> = among.iter().filter_map(|i| copies[i].as_ref().map(|c| (i, rank(c)))).collect();
+        let ranks: Vec<_> =
+            among.iter().filter_map(|i| copies[i].as_ref().map(|c| (i, rank(c)))).collect();
         let best = ranks.iter().map(|(_, r)| *r).max()?;
         let differ = ranks.iter().any(|(_, r)| *r != best);
         ranks.iter().find(|(_, r)| differ && *r == best).map(|(i, _)| *i)
@@ -104,7 +119,8 @@ mod tests {
 
     fn copy(size: u64, blame: &[(&str, u32)]) -> Inode {
         let iatt = Iatt { size, mode: libc::S_IFREG | 0o644, ..Iatt::default() };
-        let blame = blame.iter().map(|(slot, n)| (slot.to_string(), Pending::of(Kind::Data, *n))).collect();
+        let blame =
+            blame.iter().map(|(slot, n)| (slot.to_string(), Pending::of(Kind::Data, *n))).collect();
         Inode { iatt, blame, ..Inode::default() }
     }
 
@@ -113,13 +129,17 @@ mod tests {
     fn undecided_copies_follow_the_biggest() {
         let copies = [5, 9, 5].map(|size| Some(copy(size, &[("dirty", 1)])));
         let sinks = [0, 2].into_iter().collect();
-        assert_eq!(plan(&Shape::of(&volume(3, 3), 0), Kind::Data, &copies, None), Plan::Copy { source: 1, sinks });
+        assert_eq!(
+            plan(&Shape::of(&volume(3, 3), 0), Kind::Data, &copies, None),
+            Plan::Copy { source: 1, sinks }
+        );
     }
 
     /// Mutual blame is for a person to resolve; names are merged.
     #[test]
     fn split_brain_needs_a_choice() {
-        let (a, b) = (copy(5, &[("gv0-client-1", 1), ("gv0-client-2", 1)]), copy(9, &[("gv0-client-0", 1)]));
+        let (a, b) =
+            (copy(5, &[("gv0-client-1", 1), ("gv0-client-2", 1)]), copy(9, &[("gv0-client-0", 1)]));
         let mut copies = [Some(a), Some(b), None];
         assert_eq!(plan(&Shape::of(&volume(3, 3), 0), Kind::Data, &copies, None), Plan::SplitBrain);
         let bigger = plan(&Shape::of(&volume(3, 3), 0), Kind::Data, &copies, Some(Choice::Bigger));

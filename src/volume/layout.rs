@@ -89,12 +89,13 @@ impl Layout {
     #[must_use]
     pub fn kept_close_to(mut self, old: &Self) -> Self {
         let overlap = |a: Option<Range>, b: Option<Range>| match (a, b) {
-            (Some(a), Some(b)) if !a.is_empty() && !b.is_empty() => {
-                u64::from(a.stop.min(b.stop)).saturating_add(1).saturating_sub(u64::from(a.start.max(b.start)))
-            }
+            (Some(a), Some(b)) if !a.is_empty() && !b.is_empty() => u64::from(a.stop.min(b.stop))
+                .saturating_add(1)
+                .saturating_sub(u64::from(a.start.max(b.start))),
             _ => 0,
         };
-        let places: Vec<usize> = (0..self.0.len()).filter(|i| self.0[*i].is_some_and(|r| !r.is_empty())).collect();
+        let places: Vec<usize> =
+            (0..self.0.len()).filter(|i| self.0[*i].is_some_and(|r| !r.is_empty())).collect();
         for (n, &i) in places.iter().enumerate() {
             for &j in &places[n + 1..] {
                 let before = |i: usize| old.0.get(i).copied().flatten();
@@ -125,8 +126,12 @@ mod tests {
     #[test]
     fn the_root_of_four_equal_bricks() {
         let layout = Layout::assign(b"/", 1, &names(4));
-        let expected =
-            [(0, 0x3fff_fffe), (0x3fff_ffff, 0x7fff_fffd), (0x7fff_fffe, 0xbfff_fffc), (0xbfff_fffd, 0xffff_ffff)];
+        let expected = [
+            (0, 0x3fff_fffe),
+            (0x3fff_ffff, 0x7fff_fffd),
+            (0x7fff_fffe, 0xbfff_fffc),
+            (0xbfff_fffd, 0xffff_ffff),
+        ];
         assert_eq!(ranges(&layout), expected);
         assert!(layout.is_whole());
         let raw = layout.0[1].unwrap().encode();

@@ -30,7 +30,11 @@ pub const OPTIONS: &[Known] = &[
 /// Whether an option may be set to a value; why not follows `volume set: failed: `.
 pub fn check(key: &str, value: &str) -> Result<(), String> {
     let known = OPTIONS.iter().find(|known| known.key == key);
-    let absent = || format!("terrarium has no option {key}; `gluster volume set help` shows those that there are");
+    let absent = || {
+        format!(
+            "terrarium has no option {key}; `gluster volume set help` shows those that there are"
+        )
+    };
     let short = key.split_once('.').map_or(key, |(_, short)| short);
     Err(match known.ok_or_else(absent)?.values {
         Values::Switch if boolean(value).is_none() => {
@@ -38,12 +42,16 @@ pub fn check(key: &str, value: &str) -> Result<(), String> {
         }
         Values::Number(low, high) => match value.parse::<u64>() {
             Ok(n) if (low..=high).contains(&n) => return Ok(()),
-            Ok(_) => format!("'{value}' in 'option {short} {value}' is out of range [{low} - {high}]"),
+            Ok(_) => {
+                format!("'{value}' in 'option {short} {value}' is out of range [{low} - {high}]")
+            }
             Err(_) => format!("invalid number format \"{value}\" in option \"{short}\""),
         },
         Values::OneOf(words) if !words.contains(&value) => {
             let words = words.join(", ");
-            format!("option {short} {value}: '{value}' is not valid (possible options are {words}.)")
+            format!(
+                "option {short} {value}: '{value}' is not valid (possible options are {words}.)"
+            )
         }
         _ => return Ok(()),
     })

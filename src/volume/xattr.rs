@@ -31,7 +31,8 @@ pub const GFID2PATH: &str = "user.gfid2path.";
 
 /// Whether a key belongs to the volume itself, so that neither listing nor changing it is for users of a mount.
 pub fn is_internal(key: &[u8]) -> bool {
-    let known = |rest: &[u8]| [&b"gfid"[..], b"afr.", b"glusterfs."].iter().any(|p| rest.starts_with(p));
+    let known =
+        |rest: &[u8]| [&b"gfid"[..], b"afr.", b"glusterfs."].iter().any(|p| rest.starts_with(p));
     [&b"trusted."[..], b"user."].iter().any(|space| key.strip_prefix(*space).is_some_and(known))
 }
 
@@ -127,12 +128,20 @@ impl Pending {
 
     /// From the bytes on disk; anything that is not twelve bytes long counts as nothing.
     pub fn decode(raw: &[u8]) -> Self {
-        let word = |i: usize| raw.get(i..i + 4).map_or(0, |w| u32::from_be_bytes([w[0], w[1], w[2], w[3]]));
-        if raw.len() == 12 { Self { data: word(0), metadata: word(4), entry: word(8) } } else { Self::default() }
+        let word = |i: usize| {
+            raw.get(i..i + 4).map_or(0, |w| u32::from_be_bytes([w[0], w[1], w[2], w[3]]))
+        };
+        if raw.len() == 12 {
+            Self { data: word(0), metadata: word(4), entry: word(8) }
+        } else {
+            Self::default()
+        }
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Hash, Serialize, Deserialize,
+)]
 pub struct Time {
     /// Seconds; may be negative.
     pub sec: i64,
@@ -174,7 +183,8 @@ impl Mdata {
             return None;
         }
         let word = |i: usize| raw[i..i + 8].try_into().map(i64::from_be_bytes).unwrap_or_default();
-        let time = |i: usize| Time { sec: word(i), nsec: u32::try_from(word(i + 8)).unwrap_or_default() };
+        let time =
+            |i: usize| Time { sec: word(i), nsec: u32::try_from(word(i + 8)).unwrap_or_default() };
         Some(Self { ctime: time(9), mtime: time(25), atime: time(41) })
     }
 }
@@ -196,7 +206,8 @@ mod tests {
     /// Times survive; the record is as long as on a real brick.
     #[test]
     fn mdata_is_57_bytes() {
-        let mdata = Mdata { mtime: Time { sec: 1_700_000_000, nsec: 999_999_999 }, ..Mdata::default() };
+        let mdata =
+            Mdata { mtime: Time { sec: 1_700_000_000, nsec: 999_999_999 }, ..Mdata::default() };
         let raw = mdata.encode();
         assert_eq!((raw.len(), raw[0]), (57, 1));
         assert_eq!(Mdata::decode(&raw), Some(mdata));

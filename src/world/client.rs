@@ -57,7 +57,8 @@ impl Client {
     pub fn connect(socket: &Path) -> io::Result<Self> {
         let out = connect(socket)?;
         let mut from = out.try_clone()?;
-        let shared = Arc::new(Shared { waiting: Mutex::new(Some(HashMap::new())), ..Shared::default() });
+        let shared =
+            Arc::new(Shared { waiting: Mutex::new(Some(HashMap::new())), ..Shared::default() });
         let reading = Arc::clone(&shared);
         std::thread::Builder::new().name("keeper".into()).spawn(move || {
             while let Ok(message) = read_frame(&mut from) {
@@ -90,7 +91,8 @@ impl Client {
 
     /// Reports something that happened to `who`. Never waits; a keeper that is gone hears nothing.
     pub fn report(&self, who: &str, what: What) {
-        let event = Event { seq: 0, id: String::new(), who: who.into(), at: now(), cause: None, what };
+        let event =
+            Event { seq: 0, id: String::new(), who: who.into(), at: now(), cause: None, what };
         let _ = self.write(&ToKeeper::Event(Box::new(event)));
     }
 
@@ -101,7 +103,11 @@ impl Client {
     }
 
     /// The same, from event `since` on: the snapshot is the world as it was then, if the journal still has it.
-    pub fn watch_since(&self, since: Option<u64>, seen: impl FnMut(Update) + Send + 'static) -> io::Result<()> {
+    pub fn watch_since(
+        &self,
+        since: Option<u64>,
+        seen: impl FnMut(Update) + Send + 'static,
+    ) -> io::Result<()> {
         *self.shared.coming.lock() = Some(Box::new(seen));
         self.write(&ToKeeper::Watch { since })
     }
@@ -163,7 +169,9 @@ pub fn connect(socket: &Path) -> io::Result<UnixStream> {
     if socket.as_os_str().len() < 108 {
         return UnixStream::connect(socket);
     }
-    let (Some(dir), Some(name)) = (socket.parent(), socket.file_name()) else { return UnixStream::connect(socket) };
+    let (Some(dir), Some(name)) = (socket.parent(), socket.file_name()) else {
+        return UnixStream::connect(socket);
+    };
     let dir = std::fs::File::open(dir)?;
     UnixStream::connect(Path::new(&format!("/proc/self/fd/{}", dir.as_raw_fd())).join(name))
 }

@@ -153,7 +153,8 @@ pub const VERBS: &[(&str, &str, &str)] = &[
 
 /// The name that was meant, if one is near.
 pub fn near<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let alike = names.map(|name| (strsim::jaro(word, name), name)).filter(|(alike, _)| *alike > 0.7);
+    let alike =
+        names.map(|name| (strsim::jaro(word, name), name)).filter(|(alike, _)| *alike > 0.7);
     alike.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, name)| name)
 }
 
@@ -173,11 +174,15 @@ impl Command {
             format!("`{line}` does not fit `{}`; for example `lab {example}`", form.trim_end())
         };
         let all = || names(&args.iter().flat_map(|who| who.split(',')).collect::<Vec<_>>());
-        let some = |make: fn(Vec<Name>) -> Self| if args.is_empty() { Err(misfit()) } else { Ok(make(all())) };
+        let some = |make: fn(Vec<Name>) -> Self| {
+            if args.is_empty() { Err(misfit()) } else { Ok(make(all())) }
+        };
         Ok(match (verb, args) {
-            ("nodes", [n]) => {
-                Self::Nodes(read(n, |n| (1..=super::NODES).contains(n), "is no number of nodes: 1 to 9")?)
-            }
+            ("nodes", [n]) => Self::Nodes(read(
+                n,
+                |n| (1..=super::NODES).contains(n),
+                "is no number of nodes: 1 to 9",
+            )?),
             ("renew", []) => Self::Renew,
             ("start", _) => some(Self::Start)?,
             ("kill", _) => some(Self::Kill)?,
@@ -188,12 +193,19 @@ impl Command {
             ("heal", links) => Self::Heal(links_or_all(links)?),
             ("hold", links) => Self::Hold(links_of(links)?),
             ("delay", [links @ .., ms]) => {
-                let ms =
-                    read(ms.trim_end_matches("ms"), |_| true, "is no time in milliseconds, which comes last: 200")?;
+                let ms = read(
+                    ms.trim_end_matches("ms"),
+                    |_| true,
+                    "is no time in milliseconds, which comes last: 200",
+                )?;
                 Self::Delay(links_of(links)?, ms)
             }
-            ("drop", [links @ .., share]) if share.ends_with('%') => Self::Loss(links_or_all(links)?, percent(share)?),
-            ("dup", [links @ .., share]) if share.ends_with('%') => Self::Double(links_or_all(links)?, percent(share)?),
+            ("drop", [links @ .., share]) if share.ends_with('%') => {
+                Self::Loss(links_or_all(links)?, percent(share)?)
+            }
+            ("dup", [links @ .., share]) if share.ends_with('%') => {
+                Self::Double(links_or_all(links)?, percent(share)?)
+            }
             ("deliver", which) => Self::Deliver(which_of(which)?),
             ("drop", which) => Self::Drop(which_of(which)?),
             ("speed", [x]) => {
@@ -205,7 +217,9 @@ impl Command {
             ("step", [who] | [who, "tick"]) => Self::Step((*who).into(), Step::Tick),
             ("step", [who, "message"]) => Self::Step((*who).into(), Step::Message),
             ("step", [who, "timer"]) => Self::Step((*who).into(), Step::Timer),
-            ("client", [node, words @ ..]) if !words.is_empty() => Self::Client((*node).into(), names(words)),
+            ("client", [node, words @ ..]) if !words.is_empty() => {
+                Self::Client((*node).into(), names(words))
+            }
             ("status", []) => Self::Status,
             ("log", [node]) => Self::Log((*node).into()),
             ("server", [name]) => Self::Server((*name).into()),
@@ -217,11 +231,17 @@ impl Command {
     /// The machines and processes that it names.
     pub fn named(&self) -> Vec<&Name> {
         match self {
-            Self::Start(who) | Self::Kill(who) | Self::Pause(who) | Self::Resume(who) => who.iter().collect(),
-            Self::Cut(links) | Self::Heal(links) | Self::Hold(links) | Self::Delay(links, _) => links.named(),
+            Self::Start(who) | Self::Kill(who) | Self::Pause(who) | Self::Resume(who) => {
+                who.iter().collect()
+            }
+            Self::Cut(links) | Self::Heal(links) | Self::Hold(links) | Self::Delay(links, _) => {
+                links.named()
+            }
             Self::Loss(links, _) | Self::Double(links, _) => links.named(),
             Self::Deliver(Which::Oldest(links)) | Self::Drop(Which::Oldest(links)) => links.named(),
-            Self::Step(who, _) | Self::Client(who, _) | Self::Log(who) | Self::Ask(who, _) => vec![who],
+            Self::Step(who, _) | Self::Client(who, _) | Self::Log(who) | Self::Ask(who, _) => {
+                vec![who]
+            }
             _ => Vec::new(),
         }
     }
@@ -297,7 +317,8 @@ fn read<T: FromStr>(word: &str, fits: impl Fn(&T) -> bool, why: &str) -> Result<
 
 fn links_of(words: &[&str]) -> Result<Links, Malformed> {
     let group = |word: &str| word.split(',').map(one).collect::<Option<Vec<_>>>();
-    let arrow = |from: &str, to: &str| one(from).zip(one(to)).map(|(from, to)| Links::Arrow(from, to));
+    let arrow =
+        |from: &str, to: &str| one(from).zip(one(to)).map(|(from, to)| Links::Arrow(from, to));
     let links = match words {
         ["all"] => Some(Links::All),
         ["--from", from, "--to", to] | ["--to", to, "--from", from] => arrow(from, to),
@@ -310,15 +331,21 @@ fn links_of(words: &[&str]) -> Result<Links, Malformed> {
     {
         return Err(format!("`{both}` stands on both sides"));
     }
-    let joins_two = |links: &Links| links.named().first().is_none_or(|a| links.named().iter().any(|b| a != b));
-    let why =
-        || format!("`{}` names no links: n1,n2 n3 (both ways), --from n1 --to n2 (one way), or all", words.join(" "));
+    let joins_two =
+        |links: &Links| links.named().first().is_none_or(|a| links.named().iter().any(|b| a != b));
+    let why = || {
+        format!(
+            "`{}` names no links: n1,n2 n3 (both ways), --from n1 --to n2 (one way), or all",
+            words.join(" ")
+        )
+    };
     links.filter(joins_two).ok_or_else(why)
 }
 
 /// The name of one machine.
 fn one(word: &str) -> Option<Name> {
-    (!word.is_empty() && !word.starts_with('-') && !word.contains(['>', '#', '%', ','])).then(|| word.into())
+    (!word.is_empty() && !word.starts_with('-') && !word.contains(['>', '#', '%', ',']))
+        .then(|| word.into())
 }
 
 fn links_or_all(words: &[&str]) -> Result<Links, Malformed> {
@@ -344,8 +371,15 @@ mod tests {
     #[test]
     fn words_and_values_are_the_same() {
         let own = ["on", "union", "hash"];
-        let examples = VERBS.iter().filter(|(verb, ..)| !own.contains(verb)).map(|(.., example)| *example);
-        let more = ["cut --from n1 --to n2", "heal n1 n2", "hold all", "drop --from n1 --to n2", "deliver"];
+        let examples =
+            VERBS.iter().filter(|(verb, ..)| !own.contains(verb)).map(|(.., example)| *example);
+        let more = [
+            "cut --from n1 --to n2",
+            "heal n1 n2",
+            "hold all",
+            "drop --from n1 --to n2",
+            "deliver",
+        ];
         for line in examples.chain(more) {
             assert_eq!(line.parse::<Command>().map(|c| c.to_string()).as_deref(), Ok(line));
         }
@@ -354,7 +388,9 @@ mod tests {
     /// The short form of a link, quoted in a shell, is the same as the long one.
     #[test]
     fn an_arrow_is_a_direction() {
-        for (short, long) in [("cut n1>n2", "cut --from n1 --to n2"), ("delay n1>n2 5", "delay --to n2 --from n1 5")] {
+        for (short, long) in
+            [("cut n1>n2", "cut --from n1 --to n2"), ("delay n1>n2 5", "delay --to n2 --from n1 5")]
+        {
             assert_eq!(short.parse::<Command>(), long.parse::<Command>());
         }
     }

@@ -46,8 +46,10 @@ impl Picture {
 
     /// Whether these exist and no others, but for those that run.
     pub fn has(&self, names: &[Name]) -> bool {
-        let is_there = |(name, container): (&Name, &Container)| names.contains(name) || container.pid > 0;
-        names.iter().all(|name| self.containers.contains_key(name)) && self.containers.iter().all(is_there)
+        let is_there =
+            |(name, container): (&Name, &Container)| names.contains(name) || container.pid > 0;
+        names.iter().all(|name| self.containers.contains_key(name))
+            && self.containers.iter().all(is_there)
     }
 
     /// These exist. Of one that was made by hand, or removed so, nobody tells.
@@ -103,7 +105,9 @@ mod tests {
     #[test]
     fn containers_made_by_hand_are_there() {
         let mut picture = Picture::default();
-        for (who, state, pid) in [("container:runs", "RUNNING", 7), ("container:gone", "STOPPED", 0)] {
+        for (who, state, pid) in
+            [("container:runs", "RUNNING", 7), ("container:gone", "STOPPED", 0)]
+        {
             picture.apply(who, &ContainerEvent::State { state: state.into(), pid });
         }
         picture.found(&["made".into()]);

@@ -107,10 +107,14 @@ impl World {
     pub fn places(&self, root: impl Fn(&str) -> Option<PathBuf>) -> Vec<Place> {
         let below = |root: &Path, path: &str| root.join(path.trim_start_matches('/'));
         let bricks = self.volume.volumes.values().flat_map(|volume| &volume.bricks);
-        let bricks = bricks.filter_map(|b| Some(Place::Brick(b.name(), below(&root(&b.host)?, &b.path))));
+        let bricks =
+            bricks.filter_map(|b| Some(Place::Brick(b.name(), below(&root(&b.host)?, &b.path))));
         let unions = self.union.mounts.iter().filter_map(|(at, mount)| {
             let root = root(&mount.who)?;
-            Some(Place::Union(at.clone(), mount.branches.iter().map(|b| (below(&root, &b.path), b.clone())).collect()))
+            Some(Place::Union(
+                at.clone(),
+                mount.branches.iter().map(|b| (below(&root, &b.path), b.clone())).collect(),
+            ))
         });
         let own = self.container.containers.iter().filter_map(|(name, container)| {
             let branches = self.branches_below(container.room.as_ref()?);
@@ -139,7 +143,8 @@ impl Place {
             }
             Self::Home(root) => {
                 let table = fs::read_to_string(root.join("proc/self/mounts")).unwrap_or_default();
-                let is_container = |name: &String| root.join(&CONTAINERS[1..]).join(name).join("config").exists();
+                let is_container =
+                    |name: &String| root.join(&CONTAINERS[1..]).join(name).join("config").exists();
                 let names = list(&root.join(&CONTAINERS[1..])).into_iter().map(|(name, _)| name);
                 vec![
                     DiskContents::Mounts { volumes: volumes(&table) },
@@ -168,7 +173,10 @@ fn volumes(table: &str) -> Vec<(String, String)> {
     for line in table.lines() {
         match line.split(' ').collect::<Vec<_>>()[..] {
             [source, at, "fuse.glusterfs", ..] => {
-                volumes.insert(at.to_owned(), source.rsplit(['/', ':']).next().unwrap_or(source).to_owned());
+                volumes.insert(
+                    at.to_owned(),
+                    source.rsplit(['/', ':']).next().unwrap_or(source).to_owned(),
+                );
             }
             [_, at, ..] => volumes.get_mut(at).into_iter().for_each(String::clear),
             _ => {}
@@ -181,15 +189,17 @@ fn volumes(table: &str) -> Vec<(String, String)> {
 fn list(dir: &Path) -> Vec<(String, bool)> {
     let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     let is_folder = |entry: &fs::DirEntry| entry.file_type().is_ok_and(|kind| kind.is_dir());
-    let mut names: Vec<_> =
-        entries.map(|entry| (entry.file_name().to_string_lossy().into_owned(), is_folder(&entry))).collect();
+    let mut names: Vec<_> = entries
+        .map(|entry| (entry.file_name().to_string_lossy().into_owned(), is_folder(&entry)))
+        .collect();
     names.sort();
     names
 }
 
 /// What lies on a brick, folder by folder, but for the volume's own bookkeeping.
 fn files(dir: &Path) -> Files {
-    let mut found = Files { whole: true, range: None, list: file(dir, "/".into()).into_iter().collect() };
+    let mut found =
+        Files { whole: true, range: None, list: file(dir, "/".into()).into_iter().collect() };
     let range = sys::get_xattr(Of::Path(dir), xattr::DHT)
         .ok()
         .and_then(|raw| Range::decode(&raw))
@@ -200,8 +210,9 @@ fn files(dir: &Path) -> Files {
 }
 
 fn collect(dir: &Path, above: &str, found: &mut Files) {
-    for (name, folder) in
-        list(dir).into_iter().filter(|(name, _)| !(above.is_empty() && name.starts_with(".glusterfs")))
+    for (name, folder) in list(dir)
+        .into_iter()
+        .filter(|(name, _)| !(above.is_empty() && name.starts_with(".glusterfs")))
     {
         if found.list.len() == FILES {
             found.whole = false;
@@ -225,11 +236,15 @@ fn file(at: &Path, path: String) -> Option<File> {
         let pending = Pending::decode(&sys::get_xattr(Of::Path(at), &*key).ok()?);
         (whom != "dirty" && !pending.is_zero()).then_some((whom, pending))
     };
-    let (size, folder, known, link) = (stat.len(), stat.is_dir(), has(xattr::GFID), has(xattr::LINKTO));
+    let (size, folder, known, link) =
+        (stat.len(), stat.is_dir(), has(xattr::GFID), has(xattr::LINKTO));
     let (size, written) = if folder { (0, 0) } else { (size, stat.mtime()) };
     let blame: Vec<_> = keys.iter().filter_map(accused).collect();
     let short = !blame.is_empty() && stat.is_file() && size <= LINE;
-    let text = short.then(|| fs::read_to_string(at).ok()).flatten().map_or(String::new(), |text| text.trim().into());
+    let text = short
+        .then(|| fs::read_to_string(at).ok())
+        .flatten()
+        .map_or(String::new(), |text| text.trim().into());
     Some(File { path, size, written, folder, known, link, blame, text })
 }
 
@@ -247,7 +262,9 @@ fn names(branches: &[Branch]) -> Vec<UnionName> {
             those.clone().count() > 1 || those.any(is_writable)
         };
         for name in names.into_iter().filter(|name| all || differs(name)) {
-            if name.folder && (dir.is_empty() || name.given.len() > 1 || name.given.iter().any(is_writable)) {
+            if name.folder
+                && (dir.is_empty() || name.given.len() > 1 || name.given.iter().any(is_writable))
+            {
                 next.push_back((name.path.clone(), name.given.clone()));
             }
             found.push(name);
@@ -262,13 +279,17 @@ type Holders = (Vec<(usize, bool)>, Vec<usize>);
 
 /// What these branches have in a folder, by AUFS's rules.
 fn names_in(branches: &[Branch], dir: &str, here: &[usize]) -> Vec<UnionName> {
-    let hides = |branch: &usize| ["rw", "+wh"].iter().any(|word| branches[*branch].1.permission.contains(word));
+    let hides = |branch: &usize| {
+        ["rw", "+wh"].iter().any(|word| branches[*branch].1.permission.contains(word))
+    };
     let inside = |branch: usize, path: &str| branches[branch].0.join(path.trim_start_matches('/'));
     let mut all: BTreeMap<String, Holders> = BTreeMap::new();
     for branch in here {
         for (name, folder) in list(&inside(*branch, dir)) {
             match reserved_names::hidden_by(OsStr::new(&name)).and_then(OsStr::to_str) {
-                Some(hidden) if hides(branch) => all.entry(hidden.into()).or_default().1.push(*branch),
+                Some(hidden) if hides(branch) => {
+                    all.entry(hidden.into()).or_default().1.push(*branch)
+                }
                 _ if reserved_names::is_reserved(OsStr::new(&name)) => {}
                 _ => all.entry(name).or_default().0.push((*branch, folder)),
             }
@@ -278,8 +299,9 @@ fn names_in(branches: &[Branch], dir: &str, here: &[usize]) -> Vec<UnionName> {
         let path = format!("{dir}/{name}");
         let wall = whiteouts.first().copied().unwrap_or(usize::MAX);
         let folder = copies.first().is_some_and(|(_, folder)| *folder);
-        let ends =
-            |last: &usize| !folder || (hides(last) && inside(*last, &path).join(reserved_names::OPAQUE).exists());
+        let ends = |last: &usize| {
+            !folder || (hides(last) && inside(*last, &path).join(reserved_names::OPAQUE).exists())
+        };
         let mut given: Vec<usize> = Vec::new();
         for (branch, _) in copies.iter().filter(|copy| copy.0 <= wall && copy.1 == folder) {
             if given.last().is_some_and(ends) {
@@ -287,7 +309,8 @@ fn names_in(branches: &[Branch], dir: &str, here: &[usize]) -> Vec<UnionName> {
             }
             given.push(*branch);
         }
-        let hidden = copies.iter().map(|copy| copy.0).filter(|branch| !given.contains(branch)).collect();
+        let hidden =
+            copies.iter().map(|copy| copy.0).filter(|branch| !given.contains(branch)).collect();
         UnionName { path, folder, given, hidden, whiteouts }
     };
     all.into_iter().map(name).collect()
@@ -302,7 +325,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         for name in names {
             let path = dir.path().join(name);
-            fs::create_dir_all(if name.ends_with('/') { &path } else { path.parent().unwrap() }).unwrap();
+            fs::create_dir_all(if name.ends_with('/') { &path } else { path.parent().unwrap() })
+                .unwrap();
             if !name.ends_with('/') {
                 fs::write(path, "four").unwrap();
             }
@@ -313,16 +337,35 @@ mod tests {
     /// One looks through the layers as AUFS does, whoever put the names there.
     #[test]
     fn layers_are_seen_by_the_rules_of_aufs() {
-        let top =
-            folder(&["new", "both", ".wh.both", ".wh.gone", ".wh..wh.aufs", "etc/hostname", "fresh/.wh..wh..opq"]);
-        let image = folder(&["both", "gone", "etc/hostname", "etc/passwd", "fresh/old", "bin/sh", ".wh.bin"]);
+        let top = folder(&[
+            "new",
+            "both",
+            ".wh.both",
+            ".wh.gone",
+            ".wh..wh.aufs",
+            "etc/hostname",
+            "fresh/.wh..wh..opq",
+        ]);
+        let image = folder(&[
+            "both",
+            "gone",
+            "etc/hostname",
+            "etc/passwd",
+            "fresh/old",
+            "bin/sh",
+            ".wh.bin",
+        ]);
         let branch = |(dir, permission): (&tempfile::TempDir, &str)| {
-            (dir.path().to_owned(), BranchInfo { path: String::new(), permission: permission.into(), free: 0 })
+            (
+                dir.path().to_owned(),
+                BranchInfo { path: String::new(), permission: permission.into(), free: 0 },
+            )
         };
         let branches: Vec<_> = [(&top, "rw"), (&image, "ro")].map(branch).into();
         let read = Place::Union("/mnt".into(), branches).read();
         let [DiskContents::Union { names, .. }] = &read[..] else { panic!("{read:?}") };
-        let names: Vec<_> = names.iter().map(|n| (&*n.path, &*n.given, &*n.hidden, &*n.whiteouts)).collect();
+        let names: Vec<_> =
+            names.iter().map(|n| (&*n.path, &*n.given, &*n.hidden, &*n.whiteouts)).collect();
         let none = &[][..];
         assert_eq!(
             names,

@@ -108,7 +108,8 @@ impl What {
 
     /// Whether a person did it.
     pub fn is_act(&self) -> bool {
-        matches!(self, Self::Typed { .. }) || matches!(self, Self::Command { by, .. } if by == "screen")
+        matches!(self, Self::Typed { .. })
+            || matches!(self, Self::Command { by, .. } if by == "screen")
     }
 
     /// Whether the nodes began anew with it: what was known of their terms and messages no longer counts.
@@ -128,7 +129,14 @@ impl What {
 
     /// Whether something may lie on a disk otherwise after it.
     pub fn touches_disks(&self) -> bool {
-        matches!(self, Self::Typed { .. } | Self::Process(_) | Self::Union(_) | Self::Volume(_) | Self::Container(_))
+        matches!(
+            self,
+            Self::Typed { .. }
+                | Self::Process(_)
+                | Self::Union(_)
+                | Self::Volume(_)
+                | Self::Container(_)
+        )
     }
 }
 
@@ -247,6 +255,7 @@ pub(super) fn in_time<T>(queue: &mut VecDeque<T>, item: T, most: usize, at: impl
     if queue.len() == most {
         queue.pop_front();
     }
-    let place = queue.iter().rposition(|other| at(other) <= at(&item)).map_or(0, |before| before + 1);
+    let place =
+        queue.iter().rposition(|other| at(other) <= at(&item)).map_or(0, |before| before + 1);
     queue.insert(place, item);
 }

@@ -132,8 +132,10 @@ fn number(path: &Path) -> Option<u64> {
 
 /// The segments in order.
 fn segments(dir: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut paths: Vec<_> =
-        fs::read_dir(dir)?.filter_map(|e| Some(e.ok()?.path())).filter(|p| number(p).is_some()).collect();
+    let mut paths: Vec<_> = fs::read_dir(dir)?
+        .filter_map(|e| Some(e.ok()?.path()))
+        .filter(|p| number(p).is_some())
+        .collect();
     paths.sort();
     Ok(paths)
 }

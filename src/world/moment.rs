@@ -78,7 +78,8 @@ pub fn read(file: &Path) -> io::Result<Moment> {
     let begun = text.read_until(b'\n', &mut first);
     if begun.is_err() || !first.starts_with(br#"{"snapshot":"#) {
         let head = BufReader::new(File::open(file)?.take(1000)).lines().next();
-        let is_cast = head.is_some_and(|head| head.is_ok_and(|head| head.contains(r#""version":"#)));
+        let is_cast =
+            head.is_some_and(|head| head.is_ok_and(|head| head.contains(r#""version":"#)));
         return Err(bad(match is_cast {
             true => "this is a recording: asciinema play shows it",
             false => "this is no moment and no lecture that Terrarium wrote",

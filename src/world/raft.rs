@@ -77,7 +77,10 @@ impl Node {
 impl Picture {
     /// The leader of the highest term, if a live node says that it is one.
     pub fn leader(&self) -> Option<(&NodeName, &Node)> {
-        self.nodes.iter().filter(|(_, n)| n.alive && n.role == Role::Leader).max_by_key(|(_, n)| n.term)
+        self.nodes
+            .iter()
+            .filter(|(_, n)| n.alive && n.role == Role::Leader)
+            .max_by_key(|(_, n)| n.term)
     }
 
     /// Whether a node knows that an entry of its log is committed; or the entry is lost, for another is committed in its place.
@@ -103,7 +106,10 @@ impl Picture {
     /// The process of node `who` ended: what was volatile is gone (Figure 2).
     pub fn ended(&mut self, who: &str, at: u64) {
         self.note_leader(who, at, None);
-        self.eras.iter_mut().filter(|era| era.leader == who && era.until == Some(at)).for_each(|era| era.fell = true);
+        self.eras
+            .iter_mut()
+            .filter(|era| era.leader == who && era.until == Some(at))
+            .for_each(|era| era.fell = true);
         if let Some(node) = self.nodes.get_mut(who) {
             (node.alive, node.role, node.leader, node.timer) = (false, Role::Follower, None, None);
             (node.votes, node.progress) = Default::default();
@@ -129,8 +135,12 @@ impl Picture {
             let surplus = (self.eras.len() + 1).saturating_sub(ERAS);
             self.eras.drain(..surplus);
             // Who hears late that it won may be behind the next one already.
-            let place = self.eras.iter().rposition(|era| era.term < term).map_or(0, |last| last + 1);
-            self.eras.insert(place, Era { leader: who.into(), term, from: at, until: None, fell: false });
+            let place =
+                self.eras.iter().rposition(|era| era.term < term).map_or(0, |last| last + 1);
+            self.eras.insert(
+                place,
+                Era { leader: who.into(), term, from: at, until: None, fell: false },
+            );
         }
     }
 }
@@ -142,7 +152,16 @@ impl Node {
                 let settled = self.settled;
                 let (term, voted_for, log) = (*term, voted_for.clone(), log.clone());
                 let (commit, applied, snapshot) = (*applied, *applied, *applied);
-                *self = Self { alive: true, term, voted_for, log, commit, applied, snapshot, ..Self::default() };
+                *self = Self {
+                    alive: true,
+                    term,
+                    voted_for,
+                    log,
+                    commit,
+                    applied,
+                    snapshot,
+                    ..Self::default()
+                };
                 self.settled = settled.min(self.last()).max(commit);
             }
             RaftEvent::State { term, role, voted_for, leader, .. } => {
@@ -161,7 +180,9 @@ impl Node {
             RaftEvent::Timer { timeout_us } => self.timer = Some((at, *timeout_us)),
             RaftEvent::Appended { entries } => self.append(entries),
             RaftEvent::Truncated { from } => self.log.retain(|e| e.index < *from),
-            RaftEvent::Committed { index } => (self.commit, self.settled) = (*index, self.settled.max(*index)),
+            RaftEvent::Committed { index } => {
+                (self.commit, self.settled) = (*index, self.settled.max(*index))
+            }
             RaftEvent::Applied { index } => self.applied = *index,
             RaftEvent::Progress { peer, next, matched } => {
                 self.progress.insert(peer.clone(), (*next, *matched));

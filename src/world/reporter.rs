@@ -85,12 +85,17 @@ impl Reporter {
         let mut stream = super::client::connect(socket)?;
         let Introduction { name, role, machine, listen, also } = introduction;
         let recipe = own_recipe(also);
-        write_frame(&mut stream, &ToKeeper::Hello { name: name.clone(), role, machine, listen, recipe })?;
+        write_frame(
+            &mut stream,
+            &ToKeeper::Hello { name: name.clone(), role, machine, listen, recipe },
+        )?;
         let (queue, waiting) = sync_channel(QUEUE);
         let reporter = Self::new(&name, Some(queue.clone()));
         let written = Arc::clone(&reporter.shared.written);
         let mut questions = stream.try_clone()?;
-        std::thread::Builder::new().name("report".into()).spawn(move || write_all(stream, &waiting, &written))?;
+        std::thread::Builder::new()
+            .name("report".into())
+            .spawn(move || write_all(stream, &waiting, &written))?;
         std::thread::Builder::new().name("asked".into()).spawn(move || {
             while let Ok(message) = read_frame(&mut questions) {
                 if let FromKeeper::Ask { id, ask } = message {
@@ -117,7 +122,9 @@ impl Reporter {
         let id = self.next_id();
         let Some(queue) = &self.shared.queue else { return id };
         let lost = self.shared.lost.swap(0, Relaxed);
-        if lost > 0 && queue.try_send(self.event(self.next_id(), None, What::Lost { count: lost })).is_err() {
+        if lost > 0
+            && queue.try_send(self.event(self.next_id(), None, What::Lost { count: lost })).is_err()
+        {
             self.shared.lost.fetch_add(lost, Relaxed);
         }
         match queue.try_send(self.event(id.clone(), cause, what)) {
@@ -130,7 +137,10 @@ impl Reporter {
     /// Waits, at most `limit`, until what was reported so far has been written: for a role that is about to end.
     pub fn flush(&self, limit: Duration) {
         let (begun, wanted) = (Instant::now(), self.shared.queued.load(Relaxed));
-        while self.is_watched() && self.shared.written.load(Relaxed) < wanted && begun.elapsed() < limit {
+        while self.is_watched()
+            && self.shared.written.load(Relaxed) < wanted
+            && begun.elapsed() < limit
+        {
             std::thread::sleep(Duration::from_micros(100));
         }
     }
@@ -141,7 +151,14 @@ impl Reporter {
     }
 
     fn event(&self, id: EventId, cause: Option<EventId>, what: What) -> ToKeeper {
-        ToKeeper::Event(Box::new(Event { seq: 0, id, who: self.shared.name.clone(), at: now(), cause, what }))
+        ToKeeper::Event(Box::new(Event {
+            seq: 0,
+            id,
+            who: self.shared.name.clone(),
+            at: now(),
+            cause,
+            what,
+        }))
     }
 }
 
@@ -150,7 +167,9 @@ const IN_FRONT: [&str; 3] = ["--no-daemon", "--foreground", "-F"];
 
 /// How this process was begun, with words of which some may be there already.
 fn own_recipe(also: Vec<String>) -> Recipe {
-    let machine = nix::unistd::gethostname().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+    let machine = nix::unistd::gethostname()
+        .map(|name| name.to_string_lossy().into_owned())
+        .unwrap_or_default();
     let folder = std::env::current_dir().unwrap_or_default().to_string_lossy().into_owned();
     let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let mut words: Vec<String> = words.filter(|word| !IN_FRONT.contains(&word.as_str())).collect();
@@ -166,7 +185,9 @@ fn write_all(stream: UnixStream, waiting: &Receiver<ToKeeper>, events: &AtomicU6
         let mut batch = std::iter::once(first).chain(waiting.try_iter().take(QUEUE));
         let mut count = 0;
         let written = batch.try_for_each(|message| {
-            count += u64::from(matches!(&message, ToKeeper::Event(e) if !matches!(e.what, What::Lost { .. })));
+            count += u64::from(
+                matches!(&message, ToKeeper::Event(e) if !matches!(e.what, What::Lost { .. })),
+            );
             write_frame(&mut out, &message)
         });
         if written.and_then(|()| out.flush()).is_err() {

@@ -8,9 +8,11 @@ use std::path::PathBuf;
 /// that others can write to, such as `/tmp`, never stands in for it. Nothing if there is no home at all. It is made, and closed
 /// to others: homework lies there.
 pub fn folder() -> Option<PathBuf> {
-    let set = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
+    let set =
+        |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let known = || nix::unistd::User::from_uid(nix::unistd::getuid()).ok()?.map(|user| user.dir);
-    let state = set("XDG_STATE_HOME").or_else(|| Some(set("HOME").or_else(known)?.join(".local/state")));
+    let state =
+        set("XDG_STATE_HOME").or_else(|| Some(set("HOME").or_else(known)?.join(".local/state")));
     let folder = state?.join("terrarium");
     let _ = fs::create_dir_all(&folder);
     let _ = fs::set_permissions(&folder, fs::Permissions::from_mode(0o700));

@@ -25,7 +25,8 @@ impl World {
         });
         let containers = self.container.containers.iter().map(|(name, c)| {
             let room = c.room.clone().unwrap_or_default();
-            let layers = self.branches_below(&room).iter().map(|b| format!("{}={}", b.path, b.permission));
+            let layers =
+                self.branches_below(&room).iter().map(|b| format!("{}={}", b.path, b.permission));
             json!({
                 "name": name, "state": c.state, "pid": (c.pid > 0).then_some(c.pid),
                 "fstype": room.fstype, "layers": Vec::from_iter(layers), "mounts": room.mounts,

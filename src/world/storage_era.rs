@@ -30,7 +30,8 @@ pub enum Storage {
 
 /// From `at` on it is so: the last era goes on, or another begins.
 pub fn note(eras: &mut Vec<StorageEra>, at: u64, of: Storage, behind: usize) {
-    let from = eras.pop_if(|last| at < last.from.saturating_add(LEAST)).map_or(at, |last| last.from);
+    let from =
+        eras.pop_if(|last| at < last.from.saturating_add(LEAST)).map_or(at, |last| last.from);
     match eras.last_mut() {
         Some(last) if last.of == of => last.behind = behind,
         None if of == Storage::Nothing => {}

@@ -118,16 +118,26 @@ impl Picture {
                 self.pool.insert(who.into(), peers.clone());
             }
             VolumeEvent::Task { progress } => {
-                self.tasks.entry(progress.volume.clone()).or_default().insert(who.into(), progress.clone());
+                self.tasks
+                    .entry(progress.volume.clone())
+                    .or_default()
+                    .insert(who.into(), progress.clone());
             }
             VolumeEvent::Deleted { volume } => {
                 self.tasks.remove(volume);
-                let bricks = self.volumes.remove(volume).into_iter().flat_map(|volume| volume.bricks);
+                let bricks =
+                    self.volumes.remove(volume).into_iter().flat_map(|volume| volume.bricks);
                 bricks.for_each(|brick| drop(self.files.remove(&brick.name())));
             }
             VolumeEvent::Step { request, layer, note, args, .. } => {
-                let (who, layer, note, args) = (who.into(), layer.clone(), note.clone(), args.clone());
-                in_time(&mut self.steps, Step { at, request: *request, who, layer, note, args }, LAST, |step| step.at);
+                let (who, layer, note, args) =
+                    (who.into(), layer.clone(), note.clone(), args.clone());
+                in_time(
+                    &mut self.steps,
+                    Step { at, request: *request, who, layer, note, args },
+                    LAST,
+                    |step| step.at,
+                );
             }
             _ => {}
         }
@@ -151,13 +161,24 @@ impl Picture {
     pub fn copies(&self, volume: &Volume) -> Vec<Copies<'_>> {
         let lists = volume.bricks.iter().map(|brick| self.files.get(&brick.name()));
         // Behind the last one that is told of a brick nobody knows what it has.
-        let cut = lists.clone().flatten().filter(|files| !files.whole).filter_map(|files| files.list.last());
+        let cut = lists
+            .clone()
+            .flatten()
+            .filter(|files| !files.whole)
+            .filter_map(|files| files.list.last());
         let end = cut.map(|file| Path::new(&file.path)).min();
         let known = |path: &&str| *path != "/" && end.is_none_or(|end| Path::new(path) <= end);
         let bricks: Vec<Listing<'_>> = lists
-            .map(|files| files.into_iter().flat_map(|files| &files.list).map(|file| (&*file.path, file)).collect())
+            .map(|files| {
+                files
+                    .into_iter()
+                    .flat_map(|files| &files.list)
+                    .map(|file| (&*file.path, file))
+                    .collect()
+            })
             .collect();
-        let shapes: Vec<Shape> = (0..volume.set_count()).map(|set| Shape::of(volume, set)).collect();
+        let shapes: Vec<Shape> =
+            (0..volume.set_count()).map(|set| Shape::of(volume, set)).collect();
         let of = |path| {
             let sets = shapes.iter().zip(bricks.chunks(volume.replica.max(1)));
             let files = bricks.iter().filter_map(|files| files.get(path));
@@ -175,7 +196,9 @@ impl Picture {
 
 /// What the bricks of one set have of a file, by the rules of replication.
 fn copies(shape: &Shape, bricks: &[Listing<'_>], path: &str) -> Vec<Copy> {
-    let find = |path: &str| -> Vec<Option<&File>> { bricks.iter().map(|files| files.get(path).copied()).collect() };
+    let find = |path: &str| -> Vec<Option<&File>> {
+        bricks.iter().map(|files| files.get(path).copied()).collect()
+    };
     let blames = |files: &[Option<&File>]| {
         let inode = |file: &File| Inode { blame: file.blame.clone(), ..Inode::default() };
         let real = |file: &&File| file.known && !file.link;
@@ -183,7 +206,8 @@ fn copies(shape: &Shape, bricks: &[Listing<'_>], path: &str) -> Vec<Copy> {
         Blames::new(shape, inodes.iter().map(Option::as_ref))
     };
     let files = find(path);
-    let (own, above) = (blames(&files), Path::new(path).parent().and_then(Path::to_str).unwrap_or("/"));
+    let (own, above) =
+        (blames(&files), Path::new(path).parent().and_then(Path::to_str).unwrap_or("/"));
     // Who missed that the name was removed has it still.
     let missed = blames(&find(above)).accused(Kind::Entry);
     let removed = (own.present() - missed).is_empty();
@@ -209,13 +233,21 @@ mod tests {
     /// A file on a brick, which accuses that slot.
     fn file(path: &str, blames: Option<(usize, Kind)>) -> File {
         let blame = blames.map(|(slot, kind)| (format!("gv0-client-{slot}"), Pending::of(kind, 1)));
-        File { path: path.into(), size: 4, known: true, blame: blame.into_iter().collect(), ..File::default() }
+        File {
+            path: path.into(),
+            size: 4,
+            known: true,
+            blame: blame.into_iter().collect(),
+            ..File::default()
+        }
     }
 
     fn copies_of(path: &str, bricks: &[Vec<File>]) -> Vec<Copy> {
         let slots = (0..bricks.len()).map(|i| format!("gv0-client-{i}")).collect();
-        let lists: Vec<Listing<'_>> =
-            bricks.iter().map(|files| files.iter().map(|file| (&*file.path, file)).collect()).collect();
+        let lists: Vec<Listing<'_>> = bricks
+            .iter()
+            .map(|files| files.iter().map(|file| (&*file.path, file)).collect())
+            .collect();
         copies(&Shape { slots, quorum: false }, &lists, path)
     }
 

@@ -147,11 +147,16 @@ mod as_text {
     use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
     use serde_json::Value;
 
-    pub fn serialize<S: Serializer>(result: &Result<Value, String>, to: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(
+        result: &Result<Value, String>,
+        to: S,
+    ) -> Result<S::Ok, S::Error> {
         result.as_ref().map(Value::to_string).serialize(to)
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Result<Value, String>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        from: D,
+    ) -> Result<Result<Value, String>, D::Error> {
         Ok(match Result::<String, String>::deserialize(from)? {
             Ok(text) => Ok(serde_json::from_str(&text).map_err(D::Error::custom)?),
             Err(reason) => Err(reason),
@@ -177,7 +182,10 @@ pub fn read_frame<T: DeserializeOwned>(stream: &mut impl Read) -> io::Result<T> 
     stream.read_exact(&mut head)?;
     let length = u32::from_be_bytes(head) as usize;
     if length > MAX_FRAME {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, format!("a frame of {length} bytes")));
+        return Err(io::Error::new(
+            io::ErrorKind::InvalidData,
+            format!("a frame of {length} bytes"),
+        ));
     }
     let mut payload = vec![0; length];
     stream.read_exact(&mut payload)?;

@@ -148,8 +148,11 @@ impl Tally {
         // Whoever wrote a picture may have written anything.
         self.long = self.long.max(1);
         while at.saturating_sub(self.from) / self.long >= Self::MOST {
-            self.counts =
-                self.counts.chunks(2).map(|pair| pair.iter().fold(0, |sum, n| n.saturating_add(sum))).collect();
+            self.counts = self
+                .counts
+                .chunks(2)
+                .map(|pair| pair.iter().fold(0, |sum, n| n.saturating_add(sum)))
+                .collect();
             self.long = self.long.saturating_mul(2);
         }
         let i = usize::try_from(at.saturating_sub(self.from) / self.long).unwrap_or(0);
@@ -159,9 +162,15 @@ impl Tally {
 
     /// How many there were in the busiest stretch of this time.
     pub fn most(&self, time: Range<u64>) -> u32 {
-        let index = |at: u64| usize::try_from(at.saturating_sub(self.from) / self.long.max(1)).unwrap_or(0);
-        let last = if time.end < self.from { 0 } else { self.counts.len().min(index(time.end) + 1) };
-        self.counts.get(index(time.start)..last).and_then(|counts| counts.iter().max()).copied().unwrap_or(0)
+        let index =
+            |at: u64| usize::try_from(at.saturating_sub(self.from) / self.long.max(1)).unwrap_or(0);
+        let last =
+            if time.end < self.from { 0 } else { self.counts.len().min(index(time.end) + 1) };
+        self.counts
+            .get(index(time.start)..last)
+            .and_then(|counts| counts.iter().max())
+            .copied()
+            .unwrap_or(0)
     }
 }
 
@@ -177,7 +186,11 @@ pub struct Flying {
 
 impl Links {
     pub fn rule(&self, from: &str, to: &str) -> LinkRule {
-        self.rules.iter().find(|(f, t, _)| f == from && t == to).map(|(_, _, r)| r.clone()).unwrap_or_default()
+        self.rules
+            .iter()
+            .find(|(f, t, _)| f == from && t == to)
+            .map(|(_, _, r)| r.clone())
+            .unwrap_or_default()
     }
 
     /// Forgets what `who` has under way: nobody will tell that it arrived.
@@ -193,7 +206,9 @@ impl Links {
                 self.flying.push(Flying { message: message.clone(), since: at, held: false });
             }
             Delivered { id } | Dropped { id, .. } => self.flying.retain(|f| f.message.id != *id),
-            Held { id } => self.flying.iter_mut().filter(|f| f.message.id == *id).for_each(|f| f.held = true),
+            Held { id } => {
+                self.flying.iter_mut().filter(|f| f.message.id == *id).for_each(|f| f.held = true)
+            }
             Rule { from, to, rule } => {
                 self.rules.retain(|(f, t, _)| (f, t) != (from, to));
                 if !rule.is_clear() {
@@ -223,7 +238,8 @@ impl World {
 
     /// Whether one sees the same in both, but for what is on its way.
     pub fn looks_like(&self, other: &Self) -> bool {
-        (&self.union, &self.volume, &self.container) == (&other.union, &other.volume, &other.container)
+        (&self.union, &self.volume, &self.container)
+            == (&other.union, &other.volume, &other.container)
             && self.links.rules == other.links.rules
             && self.raft.glance() == other.raft.glance()
     }
@@ -243,7 +259,15 @@ impl World {
         match what {
             What::Opened { name, seed } => {
                 let (name, began) = (name.clone(), self.at);
-                *self = Self { name, seed: *seed, speed: 1.0, seq: self.seq, at: self.at, began, ..Self::default() }
+                *self = Self {
+                    name,
+                    seed: *seed,
+                    speed: 1.0,
+                    seq: self.seq,
+                    at: self.at,
+                    began,
+                    ..Self::default()
+                }
             }
             What::Closed => self.closed(),
             What::Returned { lost } => (self.lost, self.left) = (lost.clone(), None),
@@ -270,8 +294,13 @@ impl World {
             }
             What::Container(happening) => {
                 // Who reboots is the same process, with new mounts.
-                let starts = matches!(happening, ContainerEvent::State { state, .. } if state == "RUNNING");
-                self.processes.get_mut(who).filter(|_| starts).into_iter().for_each(|one| one.since = event.seq);
+                let starts =
+                    matches!(happening, ContainerEvent::State { state, .. } if state == "RUNNING");
+                self.processes
+                    .get_mut(who)
+                    .filter(|_| starts)
+                    .into_iter()
+                    .for_each(|one| one.since = event.seq);
                 self.container.apply(who, happening);
             }
             What::Disk(contents) => {
@@ -287,19 +316,31 @@ impl World {
     /// What storage is like after an event that may have changed it.
     fn note_storage(&mut self, what: &What) {
         let (of, behind) = match (self.volume.latest(), what) {
-            (Some(volume), What::Process(_) | What::Volume(_) | What::Disk(DiskContents::Brick { .. })) => {
+            (
+                Some(volume),
+                What::Process(_) | What::Volume(_) | What::Disk(DiskContents::Brick { .. }),
+            ) => {
                 let (replicated, name) = (volume.is_replicated(), volume.name.clone());
                 let all = if replicated { volume.replica } else { volume.bricks.len() };
-                let up = |set: &[Brick]| set.iter().filter(|brick| self.is_up(&brick.name())).count();
+                let up =
+                    |set: &[Brick]| set.iter().filter(|brick| self.is_up(&brick.name())).count();
                 let up = volume.bricks.chunks(all.max(1)).map(up).min().unwrap_or(0);
                 let is_started = volume.status == Status::Started;
-                let of = if is_started { Storage::Volume { name, up, all, replicated } } else { Storage::Nothing };
+                let of = if is_started {
+                    Storage::Volume { name, up, all, replicated }
+                } else {
+                    Storage::Nothing
+                };
                 (of, self.volume.copies(volume).iter().filter(|file| file.is_behind()).count())
             }
             (None, What::Union(_) | What::Volume(_)) => {
                 let mount = self.union.mounts.values().max_by_key(|mount| mount.at);
                 let branches = |mount: &union::Mount| {
-                    mount.branches.iter().map(|branch| (branch.path.clone(), branch.permission.clone())).collect()
+                    mount
+                        .branches
+                        .iter()
+                        .map(|branch| (branch.path.clone(), branch.permission.clone()))
+                        .collect()
                 };
                 (mount.map_or(Storage::Nothing, |mount| Storage::Union(branches(mount))), 0)
             }
@@ -312,12 +353,20 @@ impl World {
         match contents {
             DiskContents::Brick { brick, files } => self.volume.found(brick, files),
             DiskContents::Union { at, names } => {
-                self.union.mounts.get_mut(at).into_iter().for_each(|mount| mount.names.clone_from(names));
+                self.union
+                    .mounts
+                    .get_mut(at)
+                    .into_iter()
+                    .for_each(|mount| mount.names.clone_from(names));
             }
             DiskContents::Mounts { volumes } => self.volume.mounts.clone_from(volumes),
             DiskContents::Containers { names } => self.container.found(names),
             DiskContents::Own { container, wrote } => {
-                self.container.containers.get_mut(container).into_iter().for_each(|c| c.wrote = Some(wrote.clone()));
+                self.container
+                    .containers
+                    .get_mut(container)
+                    .into_iter()
+                    .for_each(|c| c.wrote = Some(wrote.clone()));
             }
         }
     }
@@ -326,19 +375,27 @@ impl World {
     pub fn has(&self, contents: &DiskContents) -> bool {
         match contents {
             DiskContents::Brick { brick, files } => self.volume.files.get(brick) == Some(files),
-            DiskContents::Union { at, names } => self.union.mounts.get(at).is_none_or(|mount| mount.names == *names),
+            DiskContents::Union { at, names } => {
+                self.union.mounts.get(at).is_none_or(|mount| mount.names == *names)
+            }
             DiskContents::Mounts { volumes } => self.volume.mounts == *volumes,
             DiskContents::Containers { names } => self.container.has(names),
-            DiskContents::Own { container, wrote } => {
-                self.container.containers.get(container).is_none_or(|c| c.wrote.as_ref() == Some(wrote))
-            }
+            DiskContents::Own { container, wrote } => self
+                .container
+                .containers
+                .get(container)
+                .is_none_or(|c| c.wrote.as_ref() == Some(wrote)),
         }
     }
 
     /// When an event happened. Who was connected to a process may notice its end a moment before the keeper does: the end was
     /// first all the same.
     fn noticed(&self, event: &Event) -> u64 {
-        let now = self.recent.iter().rev().take_while(|other| other.at.saturating_add(NOTICED) > event.at);
+        let now = self
+            .recent
+            .iter()
+            .rev()
+            .take_while(|other| other.at.saturating_add(NOTICED) > event.at);
         let lost = |what: &What, name: &str| match what {
             What::Volume(VolumeEvent::Connection { brick, up: false, .. }) => brick == name,
             _ => false,
@@ -346,7 +403,9 @@ impl World {
         let ended = |what: &What| matches!(what, What::Process(event::Process::Ended { .. }));
         now.fold(event.at, |at, other| match () {
             () if ended(&other.what) && lost(&event.what, &other.who) => at.max(other.at),
-            () if ended(&event.what) && lost(&other.what, &event.who) => at.min(other.at.saturating_sub(1)),
+            () if ended(&event.what) && lost(&other.what, &event.who) => {
+                at.min(other.at.saturating_sub(1))
+            }
             () => at,
         })
     }
@@ -380,24 +439,33 @@ impl World {
         let mut processes = self.processes.clone();
         let last = self.recent.back().map_or(0, |event| event.at);
         let moment = || self.recent.iter().rev().take_while(|event| event.at + ENDING > last);
-        let was_killed = moment().any(|event| matches!(&event.what, What::Typed { line, .. } if line.contains("kill")));
+        let was_killed = moment()
+            .any(|event| matches!(&event.what, What::Typed { line, .. } if line.contains("kill")));
         for event in moment().filter(|_| !was_killed) {
-            let of_itself = matches!(event.what, What::Process(event::Process::Ended { .. })) && event.cause.is_none();
+            let of_itself = matches!(event.what, What::Process(event::Process::Ended { .. }))
+                && event.cause.is_none();
             let ended = processes
                 .get_mut(&event.who)
                 .filter(|process| of_itself && !process.is_alive() && process.role != "container");
             ended.into_iter().for_each(|process| process.state = State::Running);
         }
         // A mount whose process was killed is there, and dead.
-        let is_there = |name: &str| self.volume.mounts.iter().any(|(at, _)| name.strip_prefix("mount:") == Some(at));
-        processes.retain(|name, process| process.role != "client" || process.is_alive() || is_there(name));
+        let is_there = |name: &str| {
+            self.volume.mounts.iter().any(|(at, _)| name.strip_prefix("mount:") == Some(at))
+        };
+        processes.retain(|name, process| {
+            process.role != "client" || process.is_alive() || is_there(name)
+        });
         Left { processes, containers: self.container.containers.clone() }
     }
 
     /// Whether every volume manager that runs is connected to every other that it knows and that runs.
     pub fn is_acquainted(&self) -> bool {
         let runs = |name: &str| self.processes.get(name).is_some_and(Process::is_alive);
-        let managers = self.processes.iter().filter(|(_, process)| process.role == "glusterd" && process.is_alive());
+        let managers = self
+            .processes
+            .iter()
+            .filter(|(_, process)| process.role == "glusterd" && process.is_alive());
         let mut pools = managers.map(|(name, _)| self.volume.pool.get(name));
         let known = |(peer, up): &(Name, bool)| *up || !runs(&format!("{peer}/glusterd"));
         pools.all(|pool| pool.is_some_and(|peers| peers.iter().all(known)))
@@ -408,7 +476,8 @@ impl World {
         if let Started { role, machine, pid } = happening {
             let starts = self.processes.get(who).map_or(0, |p| p.starts) + 1;
             let (role, machine, state) = (role.clone(), machine.clone(), State::Running);
-            let process = Process { role, machine, pid: *pid, state, starts, since: self.seq, recipe: None };
+            let process =
+                Process { role, machine, pid: *pid, state, starts, since: self.seq, recipe: None };
             self.processes.insert(who.clone(), process);
             self.lost.remove(who);
         } else if let Some(process) = self.processes.get_mut(who) {
@@ -438,14 +507,32 @@ mod tests {
     /// A brick ended, and its mount noticed it sooner than the keeper: whoever is heard first, the end stands first.
     #[test]
     fn an_end_stands_before_what_came_of_it() {
-        let event = |who: &str, at, what| Event { seq: 0, id: String::new(), who: who.into(), at, cause: None, what };
+        let event = |who: &str, at, what| Event {
+            seq: 0,
+            id: String::new(),
+            who: who.into(),
+            at,
+            cause: None,
+            what,
+        };
         let (volume, brick) = ("gv0".into(), "server2:/b".into());
-        let lost = event("mount:/mnt", 100, What::Volume(VolumeEvent::Connection { volume, brick, up: false }));
-        let ended = event("server2:/b", 130, What::Process(Process::Ended { how: "killed by SIGKILL".into() }));
+        let lost = event(
+            "mount:/mnt",
+            100,
+            What::Volume(VolumeEvent::Connection { volume, brick, up: false }),
+        );
+        let ended = event(
+            "server2:/b",
+            130,
+            What::Process(Process::Ended { how: "killed by SIGKILL".into() }),
+        );
         for order in [[&lost, &ended], [&ended, &lost]] {
             let mut world = World::default();
             order.into_iter().for_each(|event| world.apply(event));
-            assert_eq!(world.recent.iter().map(|e| e.who.as_str()).collect::<Vec<_>>(), ["server2:/b", "mount:/mnt"]);
+            assert_eq!(
+                world.recent.iter().map(|e| e.who.as_str()).collect::<Vec<_>>(),
+                ["server2:/b", "mount:/mnt"]
+            );
         }
     }
 
@@ -461,29 +548,53 @@ mod tests {
         };
         let ended = || What::Process(Process::Ended { how: "ended".into() });
         for who in ["runs", "ended", "killed", "early", "mount:/a", "mount:/b"] {
-            let (role, machine) = (if who.contains(':') { "client" } else { "brick" }.into(), String::new());
+            let (role, machine) =
+                (if who.contains(':') { "client" } else { "brick" }.into(), String::new());
             tell(who, 1, None, What::Process(Process::Started { role, machine, pid: 7 }));
         }
         let runs = What::Container(ContainerEvent::State { state: "RUNNING".into(), pid: 7 });
-        assert_eq!(tell("runs", 2, None, runs).processes["runs"].since, 2, "a container that reboots starts");
+        assert_eq!(
+            tell("runs", 2, None, runs).processes["runs"].since,
+            2,
+            "a container that reboots starts"
+        );
         for who in ["mount:/a", "mount:/b"] {
             tell(who, 2, None, ended());
         }
-        tell("keeper", 3, None, What::Disk(DiskContents::Mounts { volumes: vec![("/b".into(), "gv0".into())] }));
+        tell(
+            "keeper",
+            3,
+            None,
+            What::Disk(DiskContents::Mounts { volumes: vec![("/b".into(), "gv0".into())] }),
+        );
         tell("early", 1_000_000, None, ended());
         tell("killed", 2_000_000, Some("keeper#1"), ended());
         let mut typed = tell("ended", 2_000_000, None, ended());
         let (line, folder, output) = ("kill -9 7".into(), "/".into(), String::new());
         for what in [What::Typed { line, folder, status: 0, output, began: 0 }, What::Closed] {
-            typed.apply(&Event { seq: 0, id: String::new(), who: "shell".into(), at: 2_000_001, cause: None, what });
+            typed.apply(&Event {
+                seq: 0,
+                id: String::new(),
+                who: "shell".into(),
+                at: 2_000_001,
+                cause: None,
+                what,
+            });
         }
-        assert!(!typed.left.unwrap().processes["ended"].is_alive(), "whoever types `kill` means it");
+        assert!(
+            !typed.left.unwrap().processes["ended"].is_alive(),
+            "whoever types `kill` means it"
+        );
         tell("keeper", 9_000_000, None, What::Closed);
         let left = tell("keeper", 9_000_001, None, What::Closed).left.unwrap().processes;
-        let ran: Vec<_> = left.iter().filter(|(_, process)| process.is_alive()).map(|(name, _)| name).collect();
+        let ran: Vec<_> =
+            left.iter().filter(|(_, process)| process.is_alive()).map(|(name, _)| name).collect();
         assert_eq!(ran, ["ended", "runs"]);
         assert!(!left.contains_key("mount:/a") && left.contains_key("mount:/b"), "{left:?}");
-        assert_eq!(tell("keeper", 9_000_002, None, What::Returned { lost: Default::default() }).left, None);
+        assert_eq!(
+            tell("keeper", 9_000_002, None, What::Returned { lost: Default::default() }).left,
+            None
+        );
     }
 
     /// A tally of a long time keeps its size, loses nothing, and still tells when most happened.

@@ -57,7 +57,9 @@ fn program() -> &'static Path {
 }
 
 extern "C" fn remove_copy() {
-    let _ = fs::remove_dir_all(std::env::temp_dir().join(format!("terrarium-test-{}", std::process::id())));
+    let _ = fs::remove_dir_all(
+        std::env::temp_dir().join(format!("terrarium-test-{}", std::process::id())),
+    );
 }
 
 impl Home {
@@ -98,7 +100,10 @@ impl Home {
     pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.current_dir(self.work()).stdin(Stdio::null());
-        command.env("HOME", self.path()).env("XDG_STATE_HOME", self.state()).env("LC_ALL", "C.UTF-8");
+        command
+            .env("HOME", self.path())
+            .env("XDG_STATE_HOME", self.state())
+            .env("LC_ALL", "C.UTF-8");
         if self.who == Who::User && nix::unistd::geteuid().is_root() {
             command.uid(USER).gid(USER);
         }
@@ -142,7 +147,9 @@ pub fn wait_until(what: &str, mut reached: impl FnMut() -> bool) {
 
 /// The processes of this machine whose command line has `word` in it.
 pub fn processes_with(word: &str) -> Vec<i32> {
-    let pids = fs::read_dir("/proc").unwrap().filter_map(|e| e.ok()?.file_name().to_str()?.parse::<i32>().ok());
+    let pids = fs::read_dir("/proc")
+        .unwrap()
+        .filter_map(|e| e.ok()?.file_name().to_str()?.parse::<i32>().ok());
     let has = |pid: &i32| {
         let line = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
         line.windows(word.len()).any(|window| window == word.as_bytes())

@@ -6,8 +6,11 @@ use std::net::TcpListener;
 pub fn own() -> String {
     let start = std::process::id() as usize;
     // 127.77.x.x is the worlds' own.
-    let networks = (0..).map(|n| (start + n) % (170 * 256)).map(|n| format!("127.{}.{}", 78 + n / 256, n % 256));
-    let mut own =
-        networks.filter(|network| TcpListener::bind(format!("{network}.254:7399")).map(std::mem::forget).is_ok());
+    let networks = (0..)
+        .map(|n| (start + n) % (170 * 256))
+        .map(|n| format!("127.{}.{}", 78 + n / 256, n % 256));
+    let mut own = networks.filter(|network| {
+        TcpListener::bind(format!("{network}.254:7399")).map(std::mem::forget).is_ok()
+    });
     own.next().expect("a free loopback network")
 }

@@ -24,7 +24,10 @@ impl Pool {
     /// Four servers on which nothing runs yet.
     pub fn new() -> Self {
         let loopback = network::own();
-        let number = loopback.split('.').skip(1).fold(0, |all, byte| all << 8 | byte.parse::<u32>().unwrap());
+        let number = loopback
+            .split('.')
+            .skip(1)
+            .fold(0, |all, byte| all << 8 | byte.parse::<u32>().unwrap());
         let root = PathBuf::from(format!("/tmp/g{number:05x}"));
         let _ = std::fs::remove_dir_all(&root);
         for n in 1..=4 {
@@ -37,14 +40,21 @@ impl Pool {
     pub fn command(&self, server: &str, words: &[&str]) -> Command {
         let mut command = Command::new(PROGRAM);
         command.args(words).env("TERRARIUM_SERVER", server).env("TERRARIUM_ROOT", &self.root);
-        command.env("TERRARIUM_LOOPBACK", &self.loopback).env("TERRARIUM_KEEPER", self.root.join("nobody"));
+        command
+            .env("TERRARIUM_LOOPBACK", &self.loopback)
+            .env("TERRARIUM_KEEPER", self.root.join("nobody"));
         command
     }
 
     /// Runs it with `input`.
     pub fn run(&self, server: &str, words: &[&str], input: &str) -> Output {
         let mut command = self.command(server, words);
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
         child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
         child.wait_with_output().unwrap()
     }
@@ -53,8 +63,9 @@ impl Pool {
     /// `mkdir`, `touch` and `rm` for the folder of the bricks, `kill WHAT` for processes whose arguments hold a word, `sh LINE`
     /// in the pool's folder, and `until REGEX COMMAND`, which repeats a command until its output fits and shows nothing.
     pub fn say(&self, line: &str) -> String {
-        let (line, input) =
-            line.split_once(" <<<").map_or((line, String::new()), |(l, i)| (l, format!("{}\n", i.trim())));
+        let (line, input) = line
+            .split_once(" <<<")
+            .map_or((line, String::new()), |(l, i)| (l, format!("{}\n", i.trim())));
         let line = line.replace(SHOWN, &self.root.display().to_string());
         let words: Vec<&str> = line.split_whitespace().collect();
         let (server, words) = words.split_first().expect("a server");
@@ -63,10 +74,14 @@ impl Pool {
             ["touch", path] => std::fs::write(path, "").map(|()| String::new()).unwrap(),
             ["rm", path] => std::fs::remove_dir_all(path).map(|()| String::new()).unwrap(),
             ["kill", word] => self.kill(server, word),
-            ["sh", ..] => self.show(&self.shell(line.split_once(" sh ").map_or("", |(_, rest)| rest))),
+            ["sh", ..] => {
+                self.show(&self.shell(line.split_once(" sh ").map_or("", |(_, rest)| rest)))
+            }
             ["until", fits, words @ ..] => {
                 let fits = regex::Regex::new(fits).unwrap();
-                until(&line, || fits.is_match(&String::from_utf8_lossy(&self.run(server, words, "").stdout)));
+                until(&line, || {
+                    fits.is_match(&String::from_utf8_lossy(&self.run(server, words, "").stdout))
+                });
                 String::new()
             }
             _ => self.show(&self.run(server, words, input.trim_start_matches('\n'))),
@@ -79,11 +94,20 @@ impl Pool {
 
     fn show(&self, output: &Output) -> String {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let out = text(&output.stdout).lines().map(|l| format!("{}\n", mark(l))).collect::<String>();
-        let err = text(&output.stderr).lines().map(|l| format!("! {}\n", mark(l))).collect::<String>();
-        let code = output.status.code().filter(|c| *c != 0).map(|c| format!("[{c}]\n")).unwrap_or_default();
+        let out =
+            text(&output.stdout).lines().map(|l| format!("{}\n", mark(l))).collect::<String>();
+        let err =
+            text(&output.stderr).lines().map(|l| format!("! {}\n", mark(l))).collect::<String>();
+        let code = output
+            .status
+            .code()
+            .filter(|c| *c != 0)
+            .map(|c| format!("[{c}]\n"))
+            .unwrap_or_default();
         let all = out + &err + &code;
-        all.lines().map(|l| normal(&l.replace(&self.root.display().to_string(), SHOWN)) + "\n").collect()
+        all.lines()
+            .map(|l| normal(&l.replace(&self.root.display().to_string(), SHOWN)) + "\n")
+            .collect()
     }
 
     /// Kills this pool's processes that have a word among their arguments, and waits until they are gone.
@@ -106,16 +130,23 @@ impl Pool {
         let own = format!("TERRARIUM_ROOT={}", self.root.display());
         let pids = std::fs::read_dir("/proc").unwrap().flatten();
         let pids = pids.filter_map(|e| e.file_name().to_string_lossy().parse::<i32>().ok());
-        let all = pids.filter_map(|pid| Some((pid, words(pid, "cmdline")?, words(pid, "environ")?)));
-        all.filter(|(pid, args, env)| !args.is_empty() && env.contains(&own) && *pid != std::process::id() as i32)
-            .collect()
+        let all =
+            pids.filter_map(|pid| Some((pid, words(pid, "cmdline")?, words(pid, "environ")?)));
+        all.filter(|(pid, args, env)| {
+            !args.is_empty() && env.contains(&own) && *pid != std::process::id() as i32
+        })
+        .collect()
     }
 
     /// The logs of the managers, for a test that fails.
     pub fn logs(&self) -> String {
         let log = |n: u32| {
             let path = self.root.join(format!("server{n}/log/glusterd.log"));
-            format!("--- {}\n{}", path.display(), std::fs::read_to_string(&path).unwrap_or_default())
+            format!(
+                "--- {}\n{}",
+                path.display(),
+                std::fs::read_to_string(&path).unwrap_or_default()
+            )
         };
         (1..=4).map(log).collect()
     }
@@ -128,7 +159,9 @@ impl Drop for Pool {
         for _ in 0..3 {
             self.processes().into_iter().for_each(|(pid, ..)| kill(pid));
         }
-        until("the pool's processes are gone", || self.processes().iter().all(|(pid, ..)| !is_alive(*pid)));
+        until("the pool's processes are gone", || {
+            self.processes().iter().all(|(pid, ..)| !is_alive(*pid))
+        });
         let _ = std::fs::remove_dir_all(&self.root);
     }
 }
@@ -143,7 +176,8 @@ pub fn until(what: &str, mut holds: impl FnMut() -> bool) {
 }
 
 fn kill(pid: i32) {
-    let _ = nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid), nix::sys::signal::Signal::SIGKILL);
+    let _ =
+        nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid), nix::sys::signal::Signal::SIGKILL);
 }
 
 fn is_alive(pid: i32) -> bool {
@@ -167,7 +201,8 @@ fn mark(line: &str) -> String {
 
 /// Ids and process ids are shown by a word.
 fn normal(line: &str) -> String {
-    let uuid = regex::Regex::new("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}").unwrap();
+    let uuid =
+        regex::Regex::new("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}").unwrap();
     let pid = regex::Regex::new(r"( Y       )\d+ *␠?$").unwrap();
     pid.replace(&uuid.replace_all(line, "<uuid>"), "$1<pid>").into_owned()
 }

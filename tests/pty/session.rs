@@ -24,7 +24,14 @@ const LIMIT: Duration = Duration::from_secs(120);
 struct Answers(String);
 
 impl vt100::Callbacks for Answers {
-    fn unhandled_csi(&mut self, at: &mut vt100::Screen, _: Option<u8>, _: Option<u8>, what: &[&[u16]], kind: char) {
+    fn unhandled_csi(
+        &mut self,
+        at: &mut vt100::Screen,
+        _: Option<u8>,
+        _: Option<u8>,
+        what: &[&[u16]],
+        kind: char,
+    ) {
         if (what, kind) == (&[&[6]], 'n') {
             let (row, column) = at.cursor_position();
             self.0 += &format!("\x1b[{};{}R", row + 1, column + 1);
@@ -63,7 +70,9 @@ impl Session {
         // Root works below a folder that is closed to others.
         let closed = std::os::unix::fs::PermissionsExt::from_mode(0o700);
         let state = tempfile::Builder::new().permissions(closed).tempdir().expect("a folder");
-        for (name, value) in [("LC_ALL", "C.UTF-8"), ("TERM", "xterm-256color"), ("PS1", "$ "), ("SHELL", "/bin/sh")] {
+        for (name, value) in
+            [("LC_ALL", "C.UTF-8"), ("TERM", "xterm-256color"), ("PS1", "$ "), ("SHELL", "/bin/sh")]
+        {
             command.env(name, value);
         }
         command.env("XDG_STATE_HOME", state.path());
@@ -82,19 +91,26 @@ impl Session {
             }
         });
         let keys = pair.master.take_writer().expect("a writer");
-        let screen = vt100::Parser::new_with_callbacks(nonzero(24), nonzero(80), 0, Answers::default());
+        let screen =
+            vt100::Parser::new_with_callbacks(nonzero(24), nonzero(80), 0, Answers::default());
         Self { master: pair.master, child, keys, out, screen, all: Vec::new(), before, state }
     }
 
     /// What the program says when it is called beside this one.
     pub fn beside(&self, args: &[&str]) -> String {
-        let output = std::process::Command::new(PROGRAM).args(args).env("XDG_STATE_HOME", self.state.path()).output();
+        let output = std::process::Command::new(PROGRAM)
+            .args(args)
+            .env("XDG_STATE_HOME", self.state.path())
+            .output();
         String::from_utf8(output.expect("the program starts").stdout).expect("text")
     }
 
     /// Types.
     pub fn types(&mut self, text: &str) -> &mut Self {
-        self.keys.write_all(text.as_bytes()).and_then(|()| self.keys.flush()).expect("the terminal takes keys");
+        self.keys
+            .write_all(text.as_bytes())
+            .and_then(|()| self.keys.flush())
+            .expect("the terminal takes keys");
         self
     }
 
@@ -105,7 +121,9 @@ impl Session {
             let left = deadline.saturating_duration_since(Instant::now());
             match self.out.recv_timeout(left) {
                 Ok(bytes) => self.takes(&bytes),
-                Err(_) => panic!("never saw {text:?}; the screen:\n{}", self.screen.screen().contents()),
+                Err(_) => {
+                    panic!("never saw {text:?}; the screen:\n{}", self.screen.screen().contents())
+                }
             }
         }
         self
@@ -133,7 +151,12 @@ impl Session {
 
     /// Sends the program a signal.
     pub fn kill(&mut self, signal: Signal) -> &mut Self {
-        let pid = self.child.process_id().and_then(|p| i32::try_from(p).ok()).filter(|p| *p > 1).expect("a process");
+        let pid = self
+            .child
+            .process_id()
+            .and_then(|p| i32::try_from(p).ok())
+            .filter(|p| *p > 1)
+            .expect("a process");
         kill(Pid::from_raw(pid), signal).expect("it runs");
         self
     }
@@ -153,7 +176,11 @@ impl Session {
                     }
                     break status;
                 }
-                None => assert!(Instant::now() < deadline, "it does not end:\n{}", self.screen.screen().contents()),
+                None => assert!(
+                    Instant::now() < deadline,
+                    "it does not end:\n{}",
+                    self.screen.screen().contents()
+                ),
             }
         };
         assert_eq!(status.exit_code(), code);

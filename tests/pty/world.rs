@@ -50,7 +50,11 @@ fn ctrl_z_and_fg() {
         .sees("inside")
         .types("first\r")
         .sees("first\nfirst");
-    session.types(CTRL_Z).sees("topped").types("clear; echo at the prom\"\"pt\r").sees("at the prompt");
+    session
+        .types(CTRL_Z)
+        .sees("topped")
+        .types("clear; echo at the prom\"\"pt\r")
+        .sees("at the prompt");
     session
         .types("fg; echo code $?\r")
         .sees("exec cat\"")
@@ -64,7 +68,8 @@ fn ctrl_z_and_fg() {
 #[test]
 fn the_terminal_is_given_back() {
     let screen = "stty raw -echo; printf '\\033[?1049h\\033[?2004h\\033[?25l'";
-    Session::start(&["run", "--apart", "--", "sh", "-c", &format!("{screen}; kill -9 $$")]).ends(137);
+    Session::start(&["run", "--apart", "--", "sh", "-c", &format!("{screen}; kill -9 $$")])
+        .ends(137);
     let leaves = format!("{screen}; printf '\\033[?1049l\\033[?2004l\\033[?25h'");
     Session::start(&["run", "--apart", "--", "sh", "-c", &leaves]).ends(0);
 }
@@ -74,10 +79,19 @@ fn the_terminal_is_given_back() {
 fn the_terminal_stays_ones_own() {
     let mut session = shell_in_a_folder();
     let opens = "chmod 666 /proc/self/fd/0; chown 1 /proc/self/fd/0; echo said >/dev/tty; echo wrote >/dev/stderr";
-    session.types(&format!("clear; {PROGRAM} run -- sh -c '{opens}; stat -Lc %a /proc/self/fd/0'\r"));
-    session.sees("changing permissions").sees("changing ownership").sees("\nsaid").sees("\nwrote\n6").sees("\n$");
+    session
+        .types(&format!("clear; {PROGRAM} run -- sh -c '{opens}; stat -Lc %a /proc/self/fd/0'\r"));
+    session
+        .sees("changing permissions")
+        .sees("changing ownership")
+        .sees("\nsaid")
+        .sees("\nwrote\n6")
+        .sees("\n$");
     session.types("clear; stat -c %U-%a $(tty)\r");
-    session.sees(&format!("{}-6", nix::unistd::User::from_uid(nix::unistd::geteuid()).unwrap().unwrap().name));
+    session.sees(&format!(
+        "{}-6",
+        nix::unistd::User::from_uid(nix::unistd::geteuid()).unwrap().unwrap().name
+    ));
 }
 
 /// What the terminal answers to those inside is not taken for typed outside, and it has its own size again. (One
@@ -85,7 +99,9 @@ fn the_terminal_stays_ones_own() {
 #[test]
 fn answers_stay_inside() {
     let mut session = shell_in_a_folder();
-    session.types(&format!("clear; {PROGRAM} run -- sh -c 'printf \"\\033[6n\"; stty cols 50; echo as\"\"ked'\r"));
+    session.types(&format!(
+        "clear; {PROGRAM} run -- sh -c 'printf \"\\033[6n\"; stty cols 50; echo as\"\"ked'\r"
+    ));
     session.sees("asked").sees("$").types("stty size\r").sees("\n24 80");
 }
 
@@ -101,7 +117,9 @@ fn names_are_only_read() {
 #[test]
 fn a_shell_inside_has_job_control() {
     let mut session = shell_in_a_folder();
-    session.types(&format!("{PROGRAM} run -- sh -c 'echo in\"\"side; exec sh -i'; echo code $?\r")).sees("inside");
+    session
+        .types(&format!("{PROGRAM} run -- sh -c 'echo in\"\"side; exec sh -i'; echo code $?\r"))
+        .sees("inside");
     session
         .types("hostname\r")
         .sees("server1")
@@ -121,7 +139,11 @@ fn a_shell_inside_has_job_control() {
 fn the_screen_opens_a_real_world() {
     let mut session = Session::start(&[]);
     session.resize(160, 45).sees("0/10").types("\r").sees("server1:~#").sees("SET");
-    session.types("lab status | head -1\r").sees("lab-raft").types("false\r").sees("false  (exit status 1)");
+    session
+        .types("lab status | head -1\r")
+        .sees("lab-raft")
+        .types("false\r")
+        .sees("false  (exit status 1)");
     assert_eq!(session.beside(&["enter", "--", "pwd"]), "/\n");
     session.kill(Signal::SIGHUP).ends(128 + Signal::SIGHUP as u32);
 }
@@ -131,7 +153,11 @@ fn the_screen_opens_a_real_world() {
 fn a_lab_goes_on_where_it_was() {
     let mut session = Session::start(&[]);
     session.sees("0/10").types("\r").sees("SET").sees("server1:~#");
-    session.types("lab client n1 SET kept yes\r").sees("OK").types("touch ~/here; echo made\"\"it\r").sees("madeit");
+    session
+        .types("lab client n1 SET kept yes\r")
+        .sees("OK")
+        .types("touch ~/here; echo made\"\"it\r")
+        .sees("madeit");
     // The bar at the bottom is drawn last: the old shell is gone then.
     session.types(LEADER).types("q").sees("0/10").sees("report");
     session.types("\r").sees("leads term").sees("server1:~#");
@@ -145,7 +171,8 @@ fn a_lab_goes_on_where_it_was() {
 fn a_lab_is_shown_to_a_hall() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("lecture.cast");
-    let mut session = Session::start(&["demo", "election", "--record", file.to_str().expect("a name")]);
+    let mut session =
+        Session::start(&["demo", "election", "--record", file.to_str().expect("a name")]);
     session.resize(100, 30).sees("Who is the leader now?").sees("server1:~#");
     press_next(&mut session).sees("All others name it as their leader.");
     press_next(&mut session).sees("SET").sees("OK\nroot@server1:~#");
@@ -154,11 +181,16 @@ fn a_lab_is_shown_to_a_hall() {
     press_next(&mut session).sees("2/10  follower");
     session.types(LEADER).types("q").ends(0);
     let cast = std::fs::read_to_string(&file).expect("a recording");
-    let events =
-        cast.lines().skip(1).map(|line| serde_json::from_str::<(f64, String, String)>(line).expect("an event"));
+    let events = cast
+        .lines()
+        .skip(1)
+        .map(|line| serde_json::from_str::<(f64, String, String)>(line).expect("an event"));
     let first = events.take_while(|(_, kind, text)| kind != "m" || !text.starts_with('2'));
-    let mut screen = vt100::Parser::new(30.try_into().expect("rows"), 100.try_into().expect("columns"), 0);
-    first.filter(|(_, kind, _)| kind == "o").for_each(|(_, _, text)| screen.process(text.as_bytes()));
+    let mut screen =
+        vt100::Parser::new(30.try_into().expect("rows"), 100.try_into().expect("columns"), 0);
+    first
+        .filter(|(_, kind, _)| kind == "o")
+        .for_each(|(_, _, text)| screen.process(text.as_bytes()));
     assert!(screen.screen().contents().contains("my own"), "{}", screen.screen().contents());
 }
 
@@ -172,7 +204,13 @@ fn a_lecture_is_looked_at_again() {
         .sees("Who is the leader now?")
         .sees("server1:~#");
     session.types("echo my own\r").sees("\nmy own\nroot@server1:~#");
-    session.types(LEADER).types("m\r").sees("terrarium-1.moment").types(LEADER).types("q").sees("left");
+    session
+        .types(LEADER)
+        .types("m\r")
+        .sees("terrarium-1.moment")
+        .types(LEADER)
+        .types("q")
+        .sees("left");
     session.types(&format!("clear; {PROGRAM} demo --from terrarium-1.moment\r"));
     session.sees("play, or stop").sees("# echo my own\nmy own").types("q").sees("$");
 }

@@ -25,12 +25,20 @@ struct Notes(Rc<RefCell<Vec<String>>>);
 impl Io for Notes {
     async fn save(&mut self, persist: Persist) -> Result<(), Error> {
         let state = persist.hard_state.unwrap_or_default();
-        self.0.borrow_mut().push(format!("saves {} {}", state.current_term, state.voted_for.unwrap_or_default()));
+        self.0.borrow_mut().push(format!(
+            "saves {} {}",
+            state.current_term,
+            state.voted_for.unwrap_or_default()
+        ));
         Ok(())
     }
 
     fn send(&mut self, envelope: Envelope, told: bool) {
-        self.0.borrow_mut().push(format!("answers {}{}", envelope.to, if told { ", told" } else { "" }));
+        self.0.borrow_mut().push(format!(
+            "answers {}{}",
+            envelope.to,
+            if told { ", told" } else { "" }
+        ));
     }
 }
 
@@ -59,14 +67,21 @@ fn turn(inputs: Vec<Input>) -> Vec<String> {
     let (replica, notes) = (Replica::new(node).expect("no snapshot"), Notes::default());
     let telemetry = Telemetry::new("n1", Reporter::silent("n1"));
     let mut driver = Driver::new(replica, notes.clone(), telemetry, Clock::new(1.0, false));
-    driver.turn(0, inputs.into_iter()).now_or_never().expect("nothing waits").expect("the disk works");
+    driver
+        .turn(0, inputs.into_iter())
+        .now_or_never()
+        .expect("nothing waits")
+        .expect("the disk works");
     notes.0.take()
 }
 
 /// "Updated on stable storage before responding to RPCs" (Figure 2): one write for all votes of a turn, and the last one counts.
 #[test]
 fn votes_are_saved_before_they_are_given() {
-    assert_eq!(turn(vec![candidate("n2", 5), candidate("n3", 6)]), ["saves 6 n3", "answers n2", "answers n3"]);
+    assert_eq!(
+        turn(vec![candidate("n2", 5), candidate("n3", 6)]),
+        ["saves 6 n3", "answers n2", "answers n3"]
+    );
 }
 
 /// Whoever begins to watch in the middle of a turn changes nothing about the order.
@@ -81,7 +96,17 @@ fn a_watcher_does_not_change_the_order() {
 fn a_heartbeat_is_told_once() {
     let beat = |round, leader_commit, entries| {
         let (term, prev_log_index, prev_log_term) = (1, 0, 0);
-        says("n2", Rpc::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit, round })
+        says(
+            "n2",
+            Rpc::AppendEntries {
+                term,
+                prev_log_index,
+                prev_log_term,
+                entries,
+                leader_commit,
+                round,
+            },
+        )
     };
     let entry = Entry { index: 1, term: 1, payload: Payload::Noop };
     let done = turn(vec![watch(), beat(1, 0, vec![]), beat(2, 0, vec![]), beat(3, 0, vec![entry])]);

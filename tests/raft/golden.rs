@@ -23,7 +23,8 @@ use std::fmt::Write as _;
 use goldenscript::{Argument, Command, Context, Runner};
 use terrarium::raft::effects::{Effects, Persist};
 use terrarium::raft::message::{
-    AppendOutcome, ClientId, ClientRequest, Entry, Message, Outgoing, Payload, Request, RequestId, Rpc,
+    AppendOutcome, ClientId, ClientRequest, Entry, Message, Outgoing, Payload, Request, RequestId,
+    Rpc,
 };
 use terrarium::raft::node::{Config, Node};
 use terrarium::raft::replica::Replica;
@@ -53,7 +54,10 @@ impl Runner for Scene {
             "nodes" => self.nodes(&words),
             "has" => self.has(words.first().ok_or("who?")?, command)?,
             "timeout" => self.tick(words.first().ok_or("who?")?, None)?,
-            "tick" => self.tick(words.first().ok_or("who?")?, Some(words.get(1).map_or(Ok(1), |n| n.parse())?))?,
+            "tick" => self.tick(
+                words.first().ok_or("who?")?,
+                Some(words.get(1).map_or(Ok(1), |n| n.parse())?),
+            )?,
             "deliver" | "drop" | "dup" => self.transport(&command.name, &words)?,
             "settle" => self.settle()?,
             "ask" => self.ask(words.first().ok_or("whom?")?, &words[1..])?,
@@ -149,7 +153,11 @@ impl Scene {
         let serial = self.serials.entry(client.into()).or_default();
         *serial += 1;
         let serial = *serial;
-        let request = ClientRequest { id: self.request(name, letter, serial), settled: serial, command: parse(words)? };
+        let request = ClientRequest {
+            id: self.request(name, letter, serial),
+            settled: serial,
+            command: parse(words)?,
+        };
         let effects = self.replica(name)?.ask(vec![request]);
         self.carry_out(name, effects);
         Ok(())
@@ -164,9 +172,12 @@ impl Scene {
 
     /// `again FROM TO SERIAL WORDS…`: FROM's client's request is forwarded to TO once more.
     fn again(&mut self, words: &[&str]) -> Fallible<()> {
-        let [from, to, serial, words @ ..] = words else { return Err("again FROM TO SERIAL WORDS…".into()) };
+        let [from, to, serial, words @ ..] = words else {
+            return Err("again FROM TO SERIAL WORDS…".into());
+        };
         let id = self.request(from, "a", serial.parse()?);
-        let message = Message::Forward(vec![ClientRequest { id, settled: 0, command: parse(words)? }]);
+        let message =
+            Message::Forward(vec![ClientRequest { id, settled: 0, command: parse(words)? }]);
         self.post(from, vec![Outgoing { to: to.to_string(), message }]);
         Ok(())
     }
@@ -186,10 +197,13 @@ impl Scene {
         let links: Vec<_> = words.iter().filter_map(|word| arrow(word)).collect();
         let kinds: Vec<&str> = words.iter().filter(|word| !word.contains('-')).copied().collect();
         let chosen = |(from, to, message): &(String, String, Message)| {
-            let on = |(a, b): &(String, String)| (a == "all" || a == from) && (b == "all" || b == to);
-            (links.is_empty() || links.iter().any(on)) && (kinds.is_empty() || kinds.contains(&message.kind()))
+            let on =
+                |(a, b): &(String, String)| (a == "all" || a == from) && (b == "all" || b == to);
+            (links.is_empty() || links.iter().any(on))
+                && (kinds.is_empty() || kinds.contains(&message.kind()))
         };
-        let (moving, staying): (Vec<_>, Vec<_>) = std::mem::take(&mut self.flying).into_iter().partition(chosen);
+        let (moving, staying): (Vec<_>, Vec<_>) =
+            std::mem::take(&mut self.flying).into_iter().partition(chosen);
         self.flying = staying;
         if moving.is_empty() {
             return Err("nothing like that is on its way".into());
@@ -248,7 +262,8 @@ impl Scene {
         for Outgoing { to, message } in messages {
             let cut = self.cut.contains(&(from.to_owned(), to.clone()));
             let note = if cut { " (cut)" } else { "" };
-            writeln!(self.told, "  {from} → {to} {} {message}{note}", message.kind()).expect("to memory");
+            writeln!(self.told, "  {from} → {to} {} {message}{note}", message.kind())
+                .expect("to memory");
             if !cut {
                 self.flying.push((from.into(), to, message));
             }
@@ -265,7 +280,8 @@ impl Scene {
             parts.push(format!("a snapshot up to {}", snapshot.index));
         }
         if let Some((from, entries)) = &persist.log {
-            let entries: Vec<String> = entries.iter().map(|e| format!("{}:{}", e.index, e.view().text)).collect();
+            let entries: Vec<String> =
+                entries.iter().map(|e| format!("{}:{}", e.index, e.view().text)).collect();
             parts.push(format!(
                 "the log from {from} on: {}",
                 if entries.is_empty() { "nothing".into() } else { entries.join(", ") }
@@ -300,7 +316,9 @@ impl Scene {
             let disk = &self.disks[name];
             let commit = node.as_ref().map_or(0, |replica| replica.node().commit_index());
             let base = disk.snapshot.as_ref().map_or(String::new(), |s| format!(" …{}", s.index));
-            let show = |e: &Entry| if e.index <= commit { format!("[{}]", e.term) } else { format!(" {} ", e.term) };
+            let show = |e: &Entry| {
+                if e.index <= commit { format!("[{}]", e.term) } else { format!(" {} ", e.term) }
+            };
             let terms: String = disk.log.values().map(show).collect();
             writeln!(self.told, "{name}:{base} {}", terms.trim_end()).expect("to memory");
         }
@@ -314,7 +332,8 @@ impl Scene {
 }
 
 fn parse(words: &[&str]) -> Fallible<kv::Command> {
-    let words: Vec<bytes::Bytes> = words.iter().map(|word| word.as_bytes().to_vec().into()).collect();
+    let words: Vec<bytes::Bytes> =
+        words.iter().map(|word| word.as_bytes().to_vec().into()).collect();
     Ok(kv::Command::parse(&words).ok_or("no such command")??)
 }
 
@@ -343,7 +362,9 @@ fn tell(event: &RaftEvent) -> Option<String> {
         RaftEvent::Progress { peer, next, matched } => {
             format!("has for {peer}: nextIndex {next}, matchIndex {matched}")
         }
-        RaftEvent::Snapshot { index, .. } => format!("has a snapshot in place of its log up to {index}"),
+        RaftEvent::Snapshot { index, .. } => {
+            format!("has a snapshot in place of its log up to {index}")
+        }
         _ => return None,
     })
 }

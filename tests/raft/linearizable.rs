@@ -61,16 +61,20 @@ fn place(call: &Call, letters: &[char]) -> Result<Option<(usize, bool)>, String>
         (Op::Get, Some((_, Got::Value(value)))) => {
             let seen: Vec<char> = value.chars().collect();
             let prefix = letters.starts_with(&seen);
-            prefix.then_some(Some((seen.len(), true))).ok_or_else(|| format!("{call:?} saw what never was"))
+            prefix
+                .then_some(Some((seen.len(), true)))
+                .ok_or_else(|| format!("{call:?} saw what never was"))
         }
-        (Op::Append(letter), returned) => match (letters.iter().position(|l| l == letter), returned) {
-            (None, None) => Ok(None),
-            (None, Some(_)) => Err(format!("{call:?} was acknowledged and lost")),
-            (Some(i), Some((_, got))) if *got != Got::Length(i + 1) => {
-                Err(format!("{call:?} took effect at {}", i + 1))
+        (Op::Append(letter), returned) => {
+            match (letters.iter().position(|l| l == letter), returned) {
+                (None, None) => Ok(None),
+                (None, Some(_)) => Err(format!("{call:?} was acknowledged and lost")),
+                (Some(i), Some((_, got))) if *got != Got::Length(i + 1) => {
+                    Err(format!("{call:?} took effect at {}", i + 1))
+                }
+                (Some(i), _) => Ok(Some((i + 1, false))),
             }
-            (Some(i), _) => Ok(Some((i + 1, false))),
-        },
+        }
         (Op::Get, Some(_)) => Err(format!("{call:?} gave no value")),
     }
 }

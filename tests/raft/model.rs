@@ -29,7 +29,8 @@ struct Budget {
     snapshots: u8,
 }
 
-const NOTHING: Budget = Budget { elections: 0, heartbeats: 0, writes: 0, reads: 0, crashes: 0, snapshots: 0 };
+const NOTHING: Budget =
+    Budget { elections: 0, heartbeats: 0, writes: 0, reads: 0, crashes: 0, snapshots: 0 };
 
 /// What a node would find on its disk.
 type Disk = (HardState, Option<Snapshot>, Vec<Entry>);
@@ -63,7 +64,8 @@ enum Action {
 }
 
 fn node(i: usize, (hard_state, snapshot, entries): Disk) -> Node {
-    let peers = NAMES.iter().filter(|name| **name != NAMES[i]).map(|name| name.to_string()).collect();
+    let peers =
+        NAMES.iter().filter(|name| **name != NAMES[i]).map(|name| name.to_string()).collect();
     let config = Config { name: NAMES[i].into(), peers, seed: 0 };
     let base = snapshot.as_ref().map_or((0, 0), |s| (s.index, s.term));
     let mut node = Node::new(config, hard_state, snapshot, Log::new(base, entries));
@@ -131,7 +133,8 @@ impl Cluster {
         }
         if self.nodes[i].role() == Role::Leader {
             let began = || self.nodes[i].log().iter().map(|e| (e.index, e.term)).collect();
-            let (leader, _) = self.leaders.entry(self.nodes[i].term()).or_insert_with(|| (i, began()));
+            let (leader, _) =
+                self.leaders.entry(self.nodes[i].term()).or_insert_with(|| (i, began()));
             self.two_leaders |= *leader != i;
         }
     }
@@ -146,7 +149,8 @@ impl Cluster {
 
     fn write(&mut self, i: usize) {
         let id = RequestId { client: ClientId(1), serial: u64::from(self.budget.writes) };
-        let payload = Payload::Request(Request { id, settled: 0, command: Write::Incr("n".into()) });
+        let payload =
+            Payload::Request(Request { id, settled: 0, command: Write::Incr("n".into()) });
         if let Ok((_, effects)) = self.nodes[i].propose(vec![payload]) {
             self.carry_out(i, effects);
         }
@@ -162,7 +166,11 @@ impl Cluster {
     fn compact(&mut self, i: usize) {
         let index = self.nodes[i].last_applied();
         if let Some(term) = self.nodes[i].log().term_at(index) {
-            let effects = self.nodes[i].compact(Snapshot { index, term, data: bytes::Bytes::from_static(b"s") });
+            let effects = self.nodes[i].compact(Snapshot {
+                index,
+                term,
+                data: bytes::Bytes::from_static(b"s"),
+            });
             self.carry_out(i, effects);
         }
     }
@@ -171,7 +179,9 @@ impl Cluster {
     /// given index."
     fn logs_match(&self) -> bool {
         let match_ = |a: &Log, b: &Log| {
-            let common = |index: &Index| a.term_at(*index).is_some() && a.term_at(*index) == b.term_at(*index);
+            let common = |index: &Index| {
+                a.term_at(*index).is_some() && a.term_at(*index) == b.term_at(*index)
+            };
             let first = a.first_index().max(b.first_index());
             let last = (first..=a.last_index().min(b.last_index())).rev().find(common).unwrap_or(0);
             (first..=last).all(|index| a.get(index) == b.get(index))
@@ -205,7 +215,9 @@ impl Model for Checked {
     }
 
     fn actions(&self, cluster: &Cluster, actions: &mut Vec<Action>) {
-        actions.extend(cluster.flying.iter().map(|(from, to, rpc)| Action::Deliver(*from, *to, rpc.clone())));
+        actions.extend(
+            cluster.flying.iter().map(|(from, to, rpc)| Action::Deliver(*from, *to, rpc.clone())),
+        );
         let fresh = cluster.nodes.iter().all(|node| node.term() == 0);
         for (i, node) in cluster.nodes.iter().enumerate() {
             let leads = node.role() == Role::Leader;
@@ -215,7 +227,9 @@ impl Model for Checked {
             actions.extend((left > 0 && same).then_some(Action::Timeout(i)));
             actions.extend((leads && cluster.budget.writes > 0).then_some(Action::Write(i)));
             actions.extend((leads && cluster.budget.reads > 0).then_some(Action::Read(i)));
-            actions.extend((cluster.budget.crashes > 0 && node.term() > 0).then_some(Action::Crash(i)));
+            actions.extend(
+                (cluster.budget.crashes > 0 && node.term() > 0).then_some(Action::Crash(i)),
+            );
             let grown = node.last_applied() > node.log().base().0;
             actions.extend((cluster.budget.snapshots > 0 && grown).then_some(Action::Compact(i)));
         }
@@ -230,7 +244,11 @@ impl Model for Checked {
             }
             Action::Timeout(i) => {
                 let leads = cluster.nodes[i].role() == Role::Leader;
-                *(if leads { &mut cluster.budget.heartbeats } else { &mut cluster.budget.elections }) -= 1;
+                *(if leads {
+                    &mut cluster.budget.heartbeats
+                } else {
+                    &mut cluster.budget.elections
+                }) -= 1;
                 cluster.timeout(i);
             }
             Action::Write(i) => {
@@ -257,9 +275,15 @@ impl Model for Checked {
         vec![
             Property::always("Election Safety", |_: &Self, cluster: &Cluster| !cluster.two_leaders),
             Property::always("Log Matching", |_: &Self, cluster: &Cluster| cluster.logs_match()),
-            Property::always("Leader Completeness", |_: &Self, cluster: &Cluster| cluster.leaders_are_complete()),
-            Property::always("State Machine Safety", |_: &Self, cluster: &Cluster| !cluster.disagreed),
-            Property::sometimes("what this is about", |model: &Self, cluster: &Cluster| (model.1)(cluster)),
+            Property::always("Leader Completeness", |_: &Self, cluster: &Cluster| {
+                cluster.leaders_are_complete()
+            }),
+            Property::always("State Machine Safety", |_: &Self, cluster: &Cluster| {
+                !cluster.disagreed
+            }),
+            Property::sometimes("what this is about", |model: &Self, cluster: &Cluster| {
+                (model.1)(cluster)
+            }),
             Property::always("Linearizable Reads", |_: &Self, cluster: &Cluster| !cluster.stale),
         ]
     }
@@ -269,7 +293,11 @@ impl Model for Checked {
 fn check(beginning: Cluster, about: fn(&Cluster) -> bool) {
     let budget = beginning.budget;
     let checker = Checked(beginning, about).checker().threads(2).spawn_bfs().join();
-    println!("{budget:?}: {} states, {} different", checker.state_count(), checker.unique_state_count());
+    println!(
+        "{budget:?}: {} states, {} different",
+        checker.state_count(),
+        checker.unique_state_count()
+    );
     checker.assert_properties();
 }
 
@@ -288,7 +316,9 @@ fn every_order_of_two_elections_and_a_crash() {
 /// A read at a leader that another may depose.
 #[test]
 fn every_order_of_a_read_and_an_election() {
-    check(Cluster::led(Budget { elections: 1, reads: 1, ..NOTHING }), |c| c.answered && c.leaders.len() > 1);
+    check(Cluster::led(Budget { elections: 1, reads: 1, ..NOTHING }), |c| {
+        c.answered && c.leaders.len() > 1
+    });
 }
 
 /// What is lost is sent again, with a snapshot in place of the log.

@@ -152,7 +152,8 @@ impl Cluster {
         replica.set_snapshots(self.snapshot_every, 4);
         self.seen_commit[i] = replica.node().commit_index();
         let telemetry = Telemetry::new(&name, Reporter::silent(&name));
-        self.nodes[i] = Some(Driver::new(replica, self.machines[i].clone(), telemetry, Clock::new(1.0, true)));
+        self.nodes[i] =
+            Some(Driver::new(replica, self.machines[i].clone(), telemetry, Clock::new(1.0, true)));
     }
 
     /// One tick of time: messages arrive in any order, clients call, watchers come and go, clocks tick (not all of them at the
@@ -186,7 +187,8 @@ impl Cluster {
         let mut inputs: Vec<Vec<Input>> = self.names.iter().map(|_| Vec::new()).collect();
         let now = self.now;
         for (_, envelope) in self.flying.extract_if(.., |(at, _)| *at <= now) {
-            let place = |name: &str| self.names.iter().position(|n| n == name).expect("a node's name");
+            let place =
+                |name: &str| self.names.iter().position(|n| n == name).expect("a node's name");
             let (from, to) = (place(&envelope.from), place(&envelope.to));
             if !self.cut.contains(&(from, to)) {
                 let message: Message = postcard::from_bytes(&envelope.body).expect("a message");
@@ -205,7 +207,9 @@ impl Cluster {
         for input in &inputs {
             let Input::Message(_, Message::Rpc(rpc)) = input else { continue };
             newest = newest.max(rpc.term());
-            if let Rpc::AppendEntries { term, round, .. } | Rpc::InstallSnapshot { term, round, .. } = rpc {
+            if let Rpc::AppendEntries { term, round, .. }
+            | Rpc::InstallSnapshot { term, round, .. } = rpc
+            {
                 let heard = self.heard.entry((i, *term)).or_default();
                 *heard = (*heard).max(*round);
             }
@@ -260,9 +264,12 @@ impl Cluster {
         if self.percent(self.weather.cut) {
             self.cut.clear();
             if self.percent(70) {
-                let side: Vec<bool> = self.names.iter().map(|_| self.chance.between(0, 1) == 1).collect();
+                let side: Vec<bool> =
+                    self.names.iter().map(|_| self.chance.between(0, 1) == 1).collect();
                 let both = self.percent(70);
-                let apart = |a: usize, b: usize| if both { side[a] != side[b] } else { side[a] && !side[b] };
+                let apart = |a: usize, b: usize| {
+                    if both { side[a] != side[b] } else { side[a] && !side[b] }
+                };
                 let all = (0..side.len()).flat_map(|a| (0..side.len()).map(move |b| (a, b)));
                 self.cut = all.filter(|&(a, b)| apart(a, b)).collect();
             }
@@ -286,8 +293,10 @@ impl Cluster {
         self.histories[key].push(Call { op, called: self.now * 2 + 1, returned: None });
         let id = self.next_request(c);
         let (told, answer) = oneshot::channel();
-        self.clients[c].waiting = Some(Waiting { call: (key, self.histories[key].len() - 1), answer });
-        inputs[node].push(Input::Requests(vec![ClientRequest { id, settled: id.serial, command }], told));
+        self.clients[c].waiting =
+            Some(Waiting { call: (key, self.histories[key].len() - 1), answer });
+        inputs[node]
+            .push(Input::Requests(vec![ClientRequest { id, settled: id.serial, command }], told));
     }
 
     fn append(&mut self) -> Op {
@@ -309,17 +318,21 @@ impl Cluster {
     /// The clients of a node hear what it answered.
     fn hear(&mut self, node: usize) {
         for client in self.clients.iter_mut().filter(|client| client.node == node) {
-            let answered = client.waiting.as_mut().and_then(|waiting| waiting.answer.try_recv().ok());
-            let (Some(outcomes), Some(Waiting { call: (key, place), .. })) = (answered, &client.waiting) else {
+            let answered =
+                client.waiting.as_mut().and_then(|waiting| waiting.answer.try_recv().ok());
+            let (Some(outcomes), Some(Waiting { call: (key, place), .. })) =
+                (answered, &client.waiting)
+            else {
                 continue;
             };
-            let got = outcomes.into_iter().next().expect("an outcome").ok().map(|reply| match reply {
-                Reply::Bulk(value) => {
-                    Got::Value(value.map_or(String::new(), |v| String::from_utf8_lossy(&v).into_owned()))
-                }
-                Reply::Integer(bytes) => Got::Length(bytes as usize / 3),
-                other => panic!("GET and APPEND never reply {other:?}"),
-            });
+            let got =
+                outcomes.into_iter().next().expect("an outcome").ok().map(|reply| match reply {
+                    Reply::Bulk(value) => Got::Value(
+                        value.map_or(String::new(), |v| String::from_utf8_lossy(&v).into_owned()),
+                    ),
+                    Reply::Integer(bytes) => Got::Length(bytes as usize / 3),
+                    other => panic!("GET and APPEND never reply {other:?}"),
+                });
             self.histories[*key][*place].returned = got.map(|got| (self.now * 2 + 2, got));
             client.waiting = None;
         }
@@ -334,7 +347,11 @@ impl Cluster {
             let first = self.leaders.entry(node.term()).or_insert_with(|| {
                 for (index, entry) in self.committed.range(node.log().first_index()..) {
                     let own = node.log().get(*index);
-                    assert_eq!(own, Some(entry), "Leader Completeness: {name} leads without entry {index}");
+                    assert_eq!(
+                        own,
+                        Some(entry),
+                        "Leader Completeness: {name} leads without entry {index}"
+                    );
                 }
                 name.clone()
             });
@@ -342,31 +359,63 @@ impl Cluster {
         }
         if node.role() == Role::Leader && node.commit_index() > self.seen_commit[i] {
             let term = node.log().term_at(node.commit_index());
-            assert_eq!(term, Some(node.term()), "§5.4.2: {name} commits an entry of an earlier term by counting");
+            assert_eq!(
+                term,
+                Some(node.term()),
+                "§5.4.2: {name} commits an entry of an earlier term by counting"
+            );
         }
         for (peer, progress) in node.progress().into_iter().flatten() {
             let place = self.names.iter().position(|name| name == peer).expect("a node's name");
             let (disk, index) = (self.machines[place].disk.borrow(), progress.match_index);
             let heard = self.heard.get(&(place, node.term())).copied().unwrap_or(0);
-            assert!(progress.round <= heard, "§8: {peer} has not confirmed round {} to {name}", progress.round);
-            let in_snapshot = disk.snapshot.as_ref().is_some_and(|snapshot| index <= snapshot.index);
-            if index > node.log().base().0 && !in_snapshot && disk.hard_state.current_term == node.term() {
+            assert!(
+                progress.round <= heard,
+                "§8: {peer} has not confirmed round {} to {name}",
+                progress.round
+            );
+            let in_snapshot =
+                disk.snapshot.as_ref().is_some_and(|snapshot| index <= snapshot.index);
+            if index > node.log().base().0
+                && !in_snapshot
+                && disk.hard_state.current_term == node.term()
+            {
                 let has = disk.log.get(&index).map(|entry| entry.term);
-                assert_eq!(has, node.log().term_at(index), "matchIndex: {peer} lacks what {name} counts as there");
+                assert_eq!(
+                    has,
+                    node.log().term_at(index),
+                    "matchIndex: {peer} lacks what {name} counts as there"
+                );
             }
         }
         for entry in node.log().iter() {
             let before = node.log().term_at(entry.index - 1).expect("the log has no gap");
-            let known = self.entries.entry((entry.index, entry.term)).or_insert_with(|| (entry.clone(), before));
-            assert_eq!((&known.0, known.1), (entry, before), "Log Matching: {name} at {}", entry.index);
+            let known = self
+                .entries
+                .entry((entry.index, entry.term))
+                .or_insert_with(|| (entry.clone(), before));
+            assert_eq!(
+                (&known.0, known.1),
+                (entry, before),
+                "Log Matching: {name} at {}",
+                entry.index
+            );
         }
         let log = node.log();
         for entry in log.range(self.seen_commit[i].max(log.base().0) + 1, node.commit_index()) {
             let first = self.committed.entry(entry.index).or_insert_with(|| entry.clone());
-            assert_eq!(first, entry, "State Machine Safety: {name} applies another entry at {}", entry.index);
+            assert_eq!(
+                first, entry,
+                "State Machine Safety: {name} applies another entry at {}",
+                entry.index
+            );
         }
         self.seen_commit[i] = node.commit_index();
-        assert_eq!(replica.machine().applied(), node.last_applied(), "what is committed is applied");
+        assert_eq!(
+            replica.machine().applied(),
+            node.last_applied(),
+            "what is committed is applied"
+        );
     }
 
     /// The storm is over: all nodes run, all links work. Soon all must agree.
@@ -388,16 +437,27 @@ impl Cluster {
     /// All clients are served, and all that one leader has is applied everywhere.
     fn is_settled(&self) -> bool {
         let replicas = || self.nodes.iter().flatten().map(Driver::replica);
-        let ends: BTreeSet<_> = replicas().flat_map(|r| [r.machine().applied(), r.node().log().last_index()]).collect();
+        let ends: BTreeSet<_> =
+            replicas().flat_map(|r| [r.machine().applied(), r.node().log().last_index()]).collect();
         let leaders = replicas().filter(|r| r.node().role() == Role::Leader).count();
-        ends.len() == 1 && leaders == 1 && self.clients.iter().all(|client| client.waiting.is_none())
+        ends.len() == 1
+            && leaders == 1
+            && self.clients.iter().all(|client| client.waiting.is_none())
     }
 
     fn check_agreement(&self) {
         let replicas: Vec<&Replica> = self.nodes.iter().flatten().map(Driver::replica).collect();
         for replica in &replicas[1..] {
-            assert_eq!(replica.node().log(), replicas[0].node().log(), "equal logs when it is calm");
-            assert_eq!(replica.machine(), replicas[0].machine(), "equal state machines when it is calm");
+            assert_eq!(
+                replica.node().log(),
+                replicas[0].node().log(),
+                "equal logs when it is calm"
+            );
+            assert_eq!(
+                replica.machine(),
+                replicas[0].machine(),
+                "equal state machines when it is calm"
+            );
         }
     }
 
@@ -405,7 +465,9 @@ impl Cluster {
         let machine = self.nodes[0].as_ref().expect("all run when it is calm").replica().machine();
         for (key, history) in self.histories.iter().enumerate() {
             let last = match machine.get(&format!("k{key}").into()) {
-                Reply::Bulk(value) => value.map_or(String::new(), |v| String::from_utf8_lossy(&v).into_owned()),
+                Reply::Bulk(value) => {
+                    value.map_or(String::new(), |v| String::from_utf8_lossy(&v).into_owned())
+                }
                 other => panic!("GET never replies {other:?}"),
             };
             check(history, &last).unwrap_or_else(|why| panic!("k{key} is not linearizable: {why}"));
@@ -422,7 +484,8 @@ fn storm(size: usize, seed: u64, weather: Weather, snapshot_every: Index) -> (us
     cluster.calm_down();
     cluster.check_agreement();
     cluster.check_history();
-    let answered = cluster.histories.iter().flatten().filter(|call| call.returned.is_some()).count();
+    let answered =
+        cluster.histories.iter().flatten().filter(|call| call.returned.is_some()).count();
     (answered, cluster.leaders.len())
 }
 
@@ -432,7 +495,8 @@ fn storms(size: usize, (first, count): (u64, u64), weather: Weather, snapshot_ev
     let (mut answered, mut elections) = (0, 0);
     for seed in first..first + asked.unwrap_or(count) {
         let outcome = std::panic::catch_unwind(|| storm(size, seed, weather, snapshot_every));
-        let (calls, leaders) = outcome.unwrap_or_else(|_| panic!("{size} nodes, seed {seed}: see above"));
+        let (calls, leaders) =
+            outcome.unwrap_or_else(|_| panic!("{size} nodes, seed {seed}: see above"));
         (answered, elections) = (answered + calls, elections + leaders);
     }
     assert!(answered > 0 && elections > 0, "something must have happened");

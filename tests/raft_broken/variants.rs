@@ -18,7 +18,11 @@ const DRIVER: &str = "raft/server/driver.rs";
 pub const VARIANTS: &[Variant] = &[
     Variant {
         name: "§5.2: a node votes twice in a term",
-        edits: &[(ELECTION, "self.voted_for.as_deref().is_some_and(|voted| voted != candidate)", "false")],
+        edits: &[(
+            ELECTION,
+            "self.voted_for.as_deref().is_some_and(|voted| voted != candidate)",
+            "false",
+        )],
     },
     Variant {
         name: "§5.2: a vote is not persisted",
@@ -31,7 +35,11 @@ pub const VARIANTS: &[Variant] = &[
     },
     Variant {
         name: "§5.2: one vote less than a majority is enough",
-        edits: &[(ELECTION, "candidate.votes.len() >= majority", "candidate.votes.len() + 1 >= majority")],
+        edits: &[(
+            ELECTION,
+            "candidate.votes.len() >= majority",
+            "candidate.votes.len() + 1 >= majority",
+        )],
     },
     Variant {
         name: "§5.1: a vote for an earlier candidacy counts",
@@ -80,11 +88,19 @@ pub const VARIANTS: &[Variant] = &[
     },
     Variant {
         name: "Figure 2: leaderCommit counts beyond the last new entry",
-        edits: &[(FOLLOWER, "leader_commit.min(last_new)", "leader_commit.min(self.log.last_index())")],
+        edits: &[(
+            FOLLOWER,
+            "leader_commit.min(last_new)",
+            "leader_commit.min(self.log.last_index())",
+        )],
     },
     Variant {
         name: "Figure 2: matchIndex is the end of the follower's log",
-        edits: &[(FOLLOWER, "AppendOutcome::Matched(last_new)", "AppendOutcome::Matched(self.log.last_index())")],
+        edits: &[(
+            FOLLOWER,
+            "AppendOutcome::Matched(last_new)",
+            "AppendOutcome::Matched(self.log.last_index())",
+        )],
     },
     Variant {
         name: "§5.1: a reply of an earlier term counts",
@@ -106,7 +122,11 @@ pub const VARIANTS: &[Variant] = &[
         name: "§8: a refusal of an old term is a proof for reads",
         edits: &[
             (FOLLOWER, "if term == self.current_term { round } else { 0 }", "round"),
-            (LEADER, "assert!(round <= leader.reads.round(), \"{from} answers a round that has not begun\");", ""),
+            (
+                LEADER,
+                "assert!(round <= leader.reads.round(), \"{from} answers a round that has not begun\");",
+                "",
+            ),
         ],
     },
     Variant {
@@ -119,7 +139,11 @@ pub const VARIANTS: &[Variant] = &[
     },
     Variant {
         name: "§8: a request that comes again is applied again",
-        edits: &[("raft/kv/machine.rs", "serial < session.settled || session.replies.contains_key(&serial)", "false")],
+        edits: &[(
+            "raft/kv/machine.rs",
+            "serial < session.settled || session.replies.contains_key(&serial)",
+            "false",
+        )],
     },
     Variant {
         name: "driver: messages leave before what they promise is persisted",

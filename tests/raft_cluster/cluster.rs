@@ -66,9 +66,18 @@ impl Cluster {
 
     pub fn start_node(&mut self, i: usize) {
         let mut command = Command::new(env!("CARGO_BIN_EXE_terrarium"));
-        command.args(["node", "--name", &self.names[i], "--bind", &format!("{}.{}", self.network, i + 1)]);
+        command.args([
+            "node",
+            "--name",
+            &self.names[i],
+            "--bind",
+            &format!("{}.{}", self.network, i + 1),
+        ]);
         for peer in (0..self.names.len()).filter(|peer| *peer != i) {
-            command.args(["--peer", &format!("{}={}.{}:7400", self.names[peer], self.network, peer + 1)]);
+            command.args([
+                "--peer",
+                &format!("{}={}.{}:7400", self.names[peer], self.network, peer + 1),
+            ]);
         }
         command.arg("--data").arg(self.data(i)).args(["--seed", &i.to_string()]);
         command.args(&self.arguments).env("TERRARIUM_KEEPER", self.keeper_socket(i));
@@ -87,12 +96,15 @@ impl Cluster {
     /// SIGSTOP, SIGCONT.
     pub fn signal(&self, i: usize, signal: nix::sys::signal::Signal) {
         let pid = self.children[i].as_ref().expect("it runs").id();
-        nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid as i32), signal).expect("a child can be signalled");
+        nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid as i32), signal)
+            .expect("a child can be signalled");
     }
 
     /// A field of a node's INFO; nothing if it does not answer.
     pub fn info(&self, i: usize, field: &str) -> Option<String> {
-        let BytesFrame::BulkString(text) = Client::connect(self.client_address(i)).ok()?.call(&["INFO"]).ok()? else {
+        let BytesFrame::BulkString(text) =
+            Client::connect(self.client_address(i)).ok()?.call(&["INFO"]).ok()?
+        else {
             return None;
         };
         let text = String::from_utf8_lossy(&text).into_owned();
@@ -103,9 +115,13 @@ impl Cluster {
     /// Waits for a leader of whom a majority knows. Gives its place.
     pub fn leader(&self) -> usize {
         wait_for("a leader", || {
-            let known: Vec<String> = (0..self.names.len()).filter_map(|i| self.info(i, "leader")).collect();
-            let leads = |i: &usize| known.iter().filter(|name| **name == self.names[*i]).count() * 2 > self.names.len();
-            (0..self.names.len()).find(|i| leads(i) && self.info(*i, "role").as_deref() == Some("leader"))
+            let known: Vec<String> =
+                (0..self.names.len()).filter_map(|i| self.info(i, "leader")).collect();
+            let leads = |i: &usize| {
+                known.iter().filter(|name| **name == self.names[*i]).count() * 2 > self.names.len()
+            };
+            (0..self.names.len())
+                .find(|i| leads(i) && self.info(*i, "role").as_deref() == Some("leader"))
         })
     }
 
@@ -113,8 +129,9 @@ impl Cluster {
     pub fn settle(&self) {
         wait_for("equal logs", || {
             let all = 0..self.names.len();
-            let indexes: Option<Vec<(String, String)>> =
-                all.map(|i| Some((self.info(i, "last_applied")?, self.info(i, "last_index")?))).collect();
+            let indexes: Option<Vec<(String, String)>> = all
+                .map(|i| Some((self.info(i, "last_applied")?, self.info(i, "last_index")?)))
+                .collect();
             indexes?
                 .iter()
                 .map(|(applied, last)| (applied == last).then_some(last))
@@ -126,8 +143,11 @@ impl Cluster {
     /// The log of a node that was killed, from its disk.
     pub fn saved_log(&self, i: usize) -> Value {
         let binary = env!("CARGO_BIN_EXE_terrarium");
-        let output =
-            Command::new(binary).args(["node", "--show-log", "--data"]).arg(self.data(i)).output().expect("it runs");
+        let output = Command::new(binary)
+            .args(["node", "--show-log", "--data"])
+            .arg(self.data(i))
+            .output()
+            .expect("it runs");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         serde_json::from_slice(&output.stdout).expect("JSON")
     }
@@ -181,7 +201,9 @@ impl Client {
 
     pub fn receive(&mut self) -> std::io::Result<BytesFrame> {
         loop {
-            if let Some((frame, _, _)) = decode_bytes_mut(&mut self.input).map_err(std::io::Error::other)? {
+            if let Some((frame, _, _)) =
+                decode_bytes_mut(&mut self.input).map_err(std::io::Error::other)?
+            {
                 return Ok(frame);
             }
             let mut buffer = [0; 4096];

@@ -71,7 +71,9 @@ fn ask(line: &mut Client, key: usize, op: &Op) -> Option<Got> {
     };
     match reply.ok()? {
         BytesFrame::Null => Some(Got::Value(String::new())),
-        BytesFrame::BulkString(text) => Some(Got::Value(String::from_utf8_lossy(&text).into_owned())),
+        BytesFrame::BulkString(text) => {
+            Some(Got::Value(String::from_utf8_lossy(&text).into_owned()))
+        }
         BytesFrame::Integer(bytes) => Some(Got::Length(bytes as usize / 3)),
         _ => None,
     }
@@ -119,8 +121,14 @@ fn misfortune(chance: &mut Chance, histories: &Histories) {
         0 => (vec![format!("kill {a} {b}")], format!("start {a} {b}")),
         1 => (vec![format!("kill {a}")], format!("start {a}")),
         2 => (vec![format!("pause {a} {b}")], format!("resume {a} {b}")),
-        3 => (nodes.iter().map(|other| format!("cut --from {a} --to {other}")).collect(), "heal".into()),
-        4 => (nodes.iter().map(|other| format!("cut --from {other} --to {a}")).collect(), "heal".into()),
+        3 => (
+            nodes.iter().map(|other| format!("cut --from {a} --to {other}")).collect(),
+            "heal".into(),
+        ),
+        4 => (
+            nodes.iter().map(|other| format!("cut --from {other} --to {a}")).collect(),
+            "heal".into(),
+        ),
         5 => (vec![format!("cut {a},{b} {}", nodes.join(","))], "heal".into()),
         6 => (vec![format!("hold --from {a} --to {b}")], "heal".into()),
         7 => (vec!["drop all 20%".into(), "dup all 20%".into()], "heal".into()),
@@ -139,7 +147,8 @@ fn misfortune(chance: &mut Chance, histories: &Histories) {
 
 /// To be run inside a world of [`NODES`] nodes.
 pub fn storm() {
-    let storms = std::env::var("STORMS").ok().and_then(|count| count.parse().ok()).unwrap_or(STORMS);
+    let storms =
+        std::env::var("STORMS").ok().and_then(|count| count.parse().ok()).unwrap_or(STORMS);
     let keys = Mutex::new(vec![Vec::new(); KEYS as usize]);
     let histories = Histories { began: Instant::now(), keys, answered: AtomicUsize::new(0) };
     let (over, mut chance) = (AtomicBool::new(false), Chance::new(storms as u64));
@@ -156,11 +165,16 @@ pub fn storm() {
     lab("start n1 n2 n3 n4 n5");
     let keys = histories.keys.into_inner().expect("no panic");
     for (key, history) in keys.iter().enumerate() {
-        let last = wait_for("a last read", || match ask(&mut connect(key as u64)?, key, &Op::Get) {
-            Some(Got::Value(last)) => Some(last),
-            _ => None,
-        });
+        let last =
+            wait_for("a last read", || match ask(&mut connect(key as u64)?, key, &Op::Get) {
+                Some(Got::Value(last)) => Some(last),
+                _ => None,
+            });
         check(history, &last).unwrap_or_else(|why| panic!("k{key} is not linearizable: {why}"));
     }
-    println!("{storms} storms, {} calls answered, {} keys", histories.answered.into_inner(), keys.len());
+    println!(
+        "{storms} storms, {} calls answered, {} keys",
+        histories.answered.into_inner(),
+        keys.len()
+    );
 }

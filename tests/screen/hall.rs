@@ -44,7 +44,8 @@ fn a_hall_reads() {
     let buffer = stage.press("<esc>P").buffer();
     let is_lit = |cell: &Cell| cell.modifier.contains(Modifier::REVERSED);
     let row = buffer.content.chunks(100).find(|row| {
-        row.windows(6).any(|word| "LEADER".chars().zip(word).all(|(c, cell)| cell.symbol() == c.to_string()))
+        row.windows(6)
+            .any(|word| "LEADER".chars().zip(word).all(|(c, cell)| cell.symbol() == c.to_string()))
     });
     let row = row.expect("somebody leads");
     let role = row.iter().position(|cell| cell.symbol() == "L").expect("it is there");
@@ -53,7 +54,8 @@ fn a_hall_reads() {
     // Of many held messages the one that is let go next is lit.
     let mut stage = Stage::moment(&moments::held("n1"), "en", 100, 30);
     stage.press("<esc>P").lesson(|view| {
-        Arc::make_mut(&mut view.lab).steps[2].lines[0].line = "lab deliver --from n1 --to n3".into();
+        Arc::make_mut(&mut view.lab).steps[2].lines[0].line =
+            "lab deliver --from n1 --to n3".into();
     });
     assert_eq!(stage.grounds("▮▮ SET bamboo 832"), [ground(Paint::Text)]);
     assert!(!stage.draw().contains("▸n2"), "nobody reads so much from there");
@@ -125,12 +127,16 @@ fn the_lecturer_has_notes() {
     (progress.seed, progress.record.at) = (7, Some("kill".into()));
     let read = |progress: &Progress| {
         let (texts, theme) = (Texts::new("en"), Theme::new("dark", Depth::Full));
-        notes::lines(&notes::view(&lab, progress), &texts, &theme, 80).iter().map(|line| format!("{line}\n")).collect()
+        notes::lines(&notes::view(&lab, progress), &texts, &theme, 80)
+            .iter()
+            .map(|line| format!("{line}\n"))
+            .collect()
     };
     let mut all: String = read(&progress);
     progress.note("kill", |record| record.begun = Some((1, 1)));
     all += &read(&progress);
-    let truth = Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
+    let truth =
+        Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
     progress.note("kill", |record| {
         record.typed.extend([0, 1]);
         record.truths.insert("notice".into(), truth);
@@ -166,8 +172,13 @@ fn nobody_knows_what_comes() {
 fn a_moment_is_looked_at() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let mut story = moments::partition();
-    let typed =
-        What::Typed { line: "lab heal".into(), folder: "/".into(), status: 0, output: "6 links\n".into(), began: 0 };
+    let typed = What::Typed {
+        line: "lab heal".into(),
+        folder: "/".into(),
+        status: 0,
+        output: "6 links\n".into(),
+        began: 0,
+    };
     story.wait(2_000).happens("shell", false, typed);
     let mut packed = GzEncoder::new(&file, Compression::fast());
     let start = World { at: story.events[0].at, ..World::default() };
@@ -181,7 +192,10 @@ fn a_moment_is_looked_at() {
     assert!(replay.ui.hall.is_some(), "as the hall saw it");
     let seen = |replay: &Replay| drawn(&replay.world, &replay.ui);
     let last = seen(&replay);
-    assert!(last.contains("Two leaders") && last.contains("# lab heal") && !last.contains("s ago"), "{last}");
+    assert!(
+        last.contains("Two leaders") && last.contains("# lab heal") && !last.contains("s ago"),
+        "{last}"
+    );
     replay.key(KeyCode::Home.into());
     assert!(!seen(&replay).contains("Two leaders"));
     (0..200).for_each(|_| assert!(replay.key(KeyCode::PageDown.into())));
@@ -213,13 +227,15 @@ fn one_can_improvise() {
 #[test]
 fn a_question_comes_out() {
     let mut stage = hall();
-    let truth = Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
+    let truth =
+        Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
     stage.lesson(|view| {
         view.record.steps.entry("kill".into()).or_default().truths.insert("notice".into(), truth);
     });
     assert!(stage.draw().contains("PgDn lab kill n1"));
     stage.lesson(|view| view.record.steps.entry("kill".into()).or_default().typed = [0].into());
-    stage.world.raft.nodes.get_mut("n2").expect("the node that the next line writes to").alive = false;
+    stage.world.raft.nodes.get_mut("n2").expect("the node that the next line writes to").alive =
+        false;
     assert!(stage.draw().contains("PgDn lab start n2"));
     stage.world.raft.nodes.get_mut("n2").expect("it is there").alive = true;
     stage.effects.clear();
@@ -227,7 +243,12 @@ fn a_question_comes_out() {
     assert_eq!(stage.answered("told").press("2").effects, timer, "who is wrong thinks again");
     stage.effects.clear();
     assert_eq!(stage.press("<pgdn>").effects, timer);
-    assert!(stage.answered("timer").draw().contains("✓ when their own timer runs out  Nobody tells them."));
+    assert!(
+        stage
+            .answered("timer")
+            .draw()
+            .contains("✓ when their own timer runs out  Nobody tells them.")
+    );
     stage.effects.clear();
     assert_eq!(stage.press("2").effects, [], "an answer that is told is not given again");
     after(&mut stage, 1);
@@ -250,7 +271,8 @@ fn one_question_after_the_other() {
     assert_eq!(asks(&stage), "second");
     assert_eq!(after(stage.press("<pgdn>"), 30), "lab kill n1\r");
     assert_eq!(asks(&stage), "notice");
-    let truth = Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
+    let truth =
+        Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
     stage.lesson(|view| {
         let kept = view.record.steps.entry("kill".into()).or_default();
         kept.typed = [0].into();
@@ -258,7 +280,10 @@ fn one_question_after_the_other() {
     });
     assert_eq!(asks(&stage), "second");
     stage.effects.clear();
-    assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Answer("second".into(), "timer".into()))]);
+    assert_eq!(
+        stage.press("<pgdn>").effects,
+        [Effect::Lesson(Wish::Answer("second".into(), "timer".into()))]
+    );
 }
 
 /// A command that waits in frozen time is ended, for nothing else could; and where time ran too early the step begins anew.
@@ -346,7 +371,8 @@ fn nobody_is_stuck() {
 #[test]
 fn a_check_tells_the_answer() {
     let mut stage = hall();
-    let truth = Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
+    let truth =
+        Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
     stage.lesson(|view| {
         let kept = view.record.steps.entry("kill".into()).or_default();
         (kept.attempts, kept.typed, view.holds) = (1, [0, 1].into(), true);
@@ -398,7 +424,8 @@ fn the_last_row_is_right() {
 fn the_way_is_cleared() {
     let mut stage = hall();
     stage.lesson(|view| view.record.steps.entry("kill".into()).or_default().typed.extend([0]));
-    stage.world.raft.nodes.get_mut("n2").expect("the node that the next line writes to").alive = false;
+    stage.world.raft.nodes.get_mut("n2").expect("the node that the next line writes to").alive =
+        false;
     stage.press("<pgdn>");
     assert_eq!(after(&mut stage, 20), "lab start n2\r");
     stage.world.frozen = true;

@@ -94,7 +94,9 @@ fn a_frozen_world_goes_on() {
 #[test]
 fn what_costs_something_is_asked() {
     let wished = |keys: &str| Stage::lab("en", 80, 24).press(keys).effects.clone();
-    for (key, wish) in [("h", Wish::Hint), ("u", Wish::Undo), ("x", Wish::Reset), ("W", Wish::Solve)] {
+    for (key, wish) in
+        [("h", Wish::Hint), ("u", Wish::Undo), ("x", Wish::Reset), ("W", Wish::Solve)]
+    {
         assert_eq!(wished(&format!("<esc>{key}")), []);
         assert_eq!(wished(&format!("<esc>{key}<enter>")), [Effect::Lesson(wish)]);
         assert_eq!(wished(&format!("<esc>{key}1<enter>")), [], "a digit is another key");
@@ -106,7 +108,11 @@ fn what_costs_something_is_asked() {
     let mut stage = Stage::lab("en", 80, 24);
     assert!(stage.press("<esc>u").draw().contains("lost   Esc the shell"));
     let later = stage.ui.now + 2_000_000;
-    assert_eq!(stage.act(Action::Time(later)).press("pwd").typed(), "pwd", "who has read it begins another word");
+    assert_eq!(
+        stage.act(Action::Time(later)).press("pwd").typed(),
+        "pwd",
+        "who has read it begins another word"
+    );
 }
 
 /// What still runs in the shell is not lost by leaving.
@@ -133,7 +139,11 @@ fn a_small_window_tells_what_was_lost() {
     });
     // That is read first, whatever was typed again, until one does something.
     stage.lesson(|view| _ = view.record.steps.entry("kill".into()).or_default().typed.insert(0));
-    assert!(stage.draw().lines().nth(1).is_some_and(|line| line.contains("begins anew")), "{}", stage.draw());
+    assert!(
+        stage.draw().lines().nth(1).is_some_and(|line| line.contains("begins anew")),
+        "{}",
+        stage.draw()
+    );
     assert!(!stage.press("l").draw().contains("begins anew"));
     // A mistake stays in sight as long as it stands, whatever is typed.
     stage.lesson(|view| view.mistake = Some(Message::new("process.gone").with("who", "gv0")));
@@ -163,7 +173,11 @@ fn a_digit_waits_for_the_check() {
     assert_eq!(stage.lesson(|view| view.phase = Phase::Checking).effects, []);
     stage.lesson(|view| {
         view.phase = Phase::Acting;
-        let truth = Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
+        let truth = Truth {
+            choice: "timer".into(),
+            evidence: Message::new("predicted.seen"),
+            plain: false,
+        };
         view.record.steps.entry("kill".into()).or_default().truths.insert("notice".into(), truth);
     });
     assert_eq!(stage.effects[0], Effect::Lesson(Wish::Answer("notice".into(), "timer".into())));
@@ -179,9 +193,13 @@ fn a_copied_command_runs() {
         let drawn = if width < 120 { stage.press("<pgdn>") } else { &mut stage }.draw();
         let (_, copied) = drawn.split_once("▸ ").unwrap_or_else(|| panic!("{drawn}"));
         let first = columns - drawn.lines().find_map(|line| line.find("mount")).unwrap_or(0);
-        let rows =
-            copied.lines().enumerate().map(|(i, row)| row.chars().take(if i == 0 { first } else { columns }).collect());
-        let rows = rows.map(|row: String| row.replace(" Tab ", "").trim_end().to_owned()).collect::<Vec<_>>();
+        let rows = copied
+            .lines()
+            .enumerate()
+            .map(|(i, row)| row.chars().take(if i == 0 { first } else { columns }).collect());
+        let rows = rows
+            .map(|row: String| row.replace(" Tab ", "").trim_end().to_owned())
+            .collect::<Vec<_>>();
         let last = rows.iter().position(|row| !row.ends_with('\\')).unwrap_or(0);
         let line = rows[..=last].join("\n").replace("\\\n", "");
         assert_eq!(line.split_whitespace().collect::<Vec<_>>().join(" "), long, "{drawn}");
@@ -194,7 +212,8 @@ fn a_question_is_in_sight() {
     for (width, height) in [(60, 20), (80, 24), (120, 24), (120, 40)] {
         let mut stage = Stage::lab("en", width, height);
         stage.lesson(|view| {
-            Arc::make_mut(&mut view.lab).steps[2].hints[0].set(Lang::En, &"It takes many words. ".repeat(40));
+            Arc::make_mut(&mut view.lab).steps[2].hints[0]
+                .set(Lang::En, &"It takes many words. ".repeat(40));
             view.record.steps.entry("kill".into()).or_default().hints = 1;
         });
         let seen = stage.draw();
@@ -249,7 +268,8 @@ fn tab_takes_the_grey_command() {
     assert!(stage.draw().contains("# lab kill n1\n"));
     assert_eq!(stage.press("<tab>").typed(), "\t", "in a line Tab is the shell's");
     assert!(stage.shell("x").draw().contains("# lab kx\n"));
-    let full = format!("{}\x1b]133;A\x07{}# \x1b]133;B\x07lab kill n1", "\r\n".repeat(24), "~".repeat(61));
+    let full =
+        format!("{}\x1b]133;A\x07{}# \x1b]133;B\x07lab kill n1", "\r\n".repeat(24), "~".repeat(61));
     let drawn = stage.shell(&full).draw();
     assert!(
         drawn.contains("# lab kill n1\n"),
@@ -335,7 +355,9 @@ fn a_containers_shell_has_its_own_tab() {
 fn what_was_typed_is_an_event() {
     let mut stage = Stage::lab("en", 80, 24);
     let began = stage.ui.now;
-    stage.shell("\x1b]133;D;0;/root\x07ls\r\n\x1b]133;C;    1  ls\x07nothing\r\n").shell("\x1b]133;D;2;/root\x07");
+    stage
+        .shell("\x1b]133;D;0;/root\x07ls\r\n\x1b]133;C;    1  ls\x07nothing\r\n")
+        .shell("\x1b]133;D;2;/root\x07");
     let (line, folder, output) = ("ls".into(), "/root".into(), "nothing\n".into());
     let typed = What::Typed { line, folder, status: 2, output, began };
     assert_eq!(stage.effects, [Effect::Report(typed)]);
@@ -352,7 +374,11 @@ fn a_wrong_answer_keeps_its_question() {
         let predict = Arc::make_mut(predict);
         predict.push(other);
         predict[0].because.set(Lang::En, "Nobody tells them. The dead are silent.");
-        let truth = Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
+        let truth = Truth {
+            choice: "timer".into(),
+            evidence: Message::new("predicted.seen"),
+            plain: false,
+        };
         let truths = ["notice", "other"].map(|id| (id.to_owned(), truth.clone()));
         view.record.steps.entry("kill".into()).or_default().truths.extend(truths);
     });
@@ -363,7 +389,11 @@ fn a_wrong_answer_keeps_its_question() {
     assert_eq!(asked(&stage).as_deref(), Some("other"));
     // What was answered last and comes out otherwise is asked again, though one reads the next.
     let truths = |stage: &mut Stage, ids: &[&str]| {
-        let truth = Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
+        let truth = Truth {
+            choice: "timer".into(),
+            evidence: Message::new("predicted.seen"),
+            plain: false,
+        };
         let truths = ids.iter().map(|id| ((*id).to_owned(), truth.clone())).collect();
         stage.lesson(|view| view.record.steps.entry("kill".into()).or_default().truths = truths);
     };

@@ -63,7 +63,10 @@ fn moments_of_raft() {
         ("replication", moments::replication()),
     ] {
         for (width, height) in [(60, 20), (80, 24), (120, 40), (160, 45)] {
-            assert_snapshot!(format!("{name}-{width}"), Stage::moment(&story, "en", width, height).draw());
+            assert_snapshot!(
+                format!("{name}-{width}"),
+                Stage::moment(&story, "en", width, height).draw()
+            );
         }
         assert_snapshot!(format!("{name}-zh"), Stage::moment(&story, "zh-CN", 80, 24).draw());
     }
@@ -100,7 +103,9 @@ fn sentences_tell() {
 /// A colour is a term, and what is settled is lit; a yes and a no are apart at a glance.
 #[test]
 fn colours_tell() {
-    let ground = |paint| Theme::new("dark", Depth::Full).on(Paint::Text, paint).bg.into_iter().collect::<Vec<_>>();
+    let ground = |paint| {
+        Theme::new("dark", Depth::Full).on(Paint::Text, paint).bg.into_iter().collect::<Vec<_>>()
+    };
     let stage = Stage::moment(&moments::partition(), "en", 120, 40);
     assert_eq!(stage.grounds("n1 LEADER"), ground(Paint::Lit(1)));
     assert_eq!(stage.grounds("n3 LEADER"), ground(Paint::Lit(2)));
@@ -126,9 +131,15 @@ fn moments_of_storage() {
         ("container", Picture::Container, storage::one_image()),
     ] {
         for (width, height) in [(60, 20), (80, 24), (120, 40)] {
-            assert_snapshot!(format!("{name}-{width}"), Stage::storage(&story, about, "en", width, height).draw());
+            assert_snapshot!(
+                format!("{name}-{width}"),
+                Stage::storage(&story, about, "en", width, height).draw()
+            );
         }
-        assert_snapshot!(format!("{name}-zh"), Stage::storage(&story, about, "zh-CN", 120, 40).draw());
+        assert_snapshot!(
+            format!("{name}-zh"),
+            Stage::storage(&story, about, "zh-CN", 120, 40).draw()
+        );
     }
 }
 
@@ -152,10 +163,15 @@ fn held_messages_make_room() {
 fn an_open_question_is_not_answered() {
     let mut stage = Stage::storage(&storage::brick_down(), Picture::Volume, "en", 120, 40);
     let says = |stage: &Stage, text| stage.draw().contains(text);
-    assert!(says(&stage, "The brick on server2 does not run.") && says(&stage, "with 2 of 3 copies"));
-    let asks = Stage::lab("en", 120, 40).ui.lesson.expect("a lab is open").lab.steps[2].predict.clone();
+    assert!(
+        says(&stage, "The brick on server2 does not run.") && says(&stage, "with 2 of 3 copies")
+    );
+    let asks =
+        Stage::lab("en", 120, 40).ui.lesson.expect("a lab is open").lab.steps[2].predict.clone();
     stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[2].predict = asks);
-    assert!(says(&stage, "The brick on server2 does not run.") && !says(&stage, "with 2 of 3 copies"));
+    assert!(
+        says(&stage, "The brick on server2 does not run.") && !says(&stage, "with 2 of 3 copies")
+    );
 }
 
 /// With what a step was prepared is not shown as written in it.
@@ -164,7 +180,9 @@ fn a_setup_writes_for_nobody() {
     let mut stage = Stage::storage(&storage::slow_write(), Picture::Volume, "en", 80, 24);
     assert!(stage.draw().contains("valley"));
     let now = stage.ui.now;
-    stage.lesson(|view| view.record.steps.entry(view.step().id.clone()).or_default().begun = Some((1, now)));
+    stage.lesson(|view| {
+        view.record.steps.entry(view.step().id.clone()).or_default().begun = Some((1, now))
+    });
     assert!(!stage.draw().contains("valley"), "{}", stage.draw());
 }
 
@@ -184,9 +202,18 @@ fn an_exercise_is_the_persons_turn() {
 #[test]
 fn pages() {
     for language in LANGUAGES {
-        assert_snapshot!(format!("keys-{language}"), Stage::lab(language, 80, 24).press("?<tab>").draw());
-        assert_snapshot!(format!("why-{language}"), Stage::lab(language, 80, 24).press("<esc>y").draw());
-        assert_snapshot!(format!("menu-{language}"), Stage::lab(language, 80, 24).press("<esc>1").draw());
+        assert_snapshot!(
+            format!("keys-{language}"),
+            Stage::lab(language, 80, 24).press("?<tab>").draw()
+        );
+        assert_snapshot!(
+            format!("why-{language}"),
+            Stage::lab(language, 80, 24).press("<esc>y").draw()
+        );
+        assert_snapshot!(
+            format!("menu-{language}"),
+            Stage::lab(language, 80, 24).press("<esc>1").draw()
+        );
     }
 }
 
@@ -207,7 +234,9 @@ fn without_colours() {
 fn no_ambiguous_glyphs() {
     for (width, height) in [(80, 24), (120, 40), (160, 45)] {
         for keys in ["", "?", "<esc>", "<esc>y", "<esc><tab>", "<esc><tab><esc><tab>"] {
-            let storage = |story, about| Stage::storage(&story, about, "zh-CN", width, height).press(keys).draw();
+            let storage = |story, about| {
+                Stage::storage(&story, about, "zh-CN", width, height).press(keys).draw()
+            };
             let text = storage(storage::brick_down(), Picture::Volume)
                 + &storage(storage::one_image(), Picture::Container)
                 + &Stage::lab("zh-CN", width, height).press(keys).draw();

@@ -27,7 +27,11 @@ fn happens(story: &mut Story, who: &str, happening: RaftEvent) {
 }
 
 fn append(story: &mut Story, who: &str, first: u64, log: &[Entry]) {
-    let entry = |(index, (term, text)): (u64, &Entry)| EntryView { index, term: *term, text: (*text).into() };
+    let entry = |(index, (term, text)): (u64, &Entry)| EntryView {
+        index,
+        term: *term,
+        text: (*text).into(),
+    };
     happens(story, who, RaftEvent::Appended { entries: (first..).zip(log).map(entry).collect() });
 }
 
@@ -38,14 +42,21 @@ fn reign(story: &mut Story, leader: &str, term: u64, commit: u64, followers: &[&
     for node in followers {
         story.state(node, Role::Follower, term, leader, "found_leader").timer(node, 5000);
         happens(story, node, RaftEvent::Committed { index: commit });
-        happens(story, leader, RaftEvent::Progress { peer: (*node).into(), next: commit + 1, matched: commit });
+        happens(
+            story,
+            leader,
+            RaftEvent::Progress { peer: (*node).into(), next: commit + 1, matched: commit },
+        );
     }
 }
 
 /// Sends a message; gives its id.
 fn send(story: &mut Story, from: &str, to: &str, kind: &str, note: &str) -> String {
     story.message(from, to, kind, note, false);
-    let Some(What::Link(Link::Sent(Message { id, .. }))) = story.events.last().map(|e| &e.what) else { unreachable!() };
+    let Some(What::Link(Link::Sent(Message { id, .. }))) = story.events.last().map(|e| &e.what)
+    else {
+        unreachable!()
+    };
     id.clone()
 }
 
@@ -66,13 +77,19 @@ pub fn election() -> Story {
     story.happens("n5", false, What::Process(Process::Ended { how: "killed by SIGKILL".into() }));
     story.timer("n4", 4000).timer("n2", 4000).timer("n3", 4000).wait(3_000);
     story.state("n1", Role::Candidate, 6, "n1", "election_timeout").timer("n1", 4000);
-    let ask =
-        |story: &mut Story, to: &str| send(story, "n1", to, "RequestVote", "term 6, lastLogIndex 5, lastLogTerm 5");
+    let ask = |story: &mut Story, to: &str| {
+        send(story, "n1", to, "RequestVote", "term 6, lastLogIndex 5, lastLogTerm 5")
+    };
     let heard = [ask(&mut story, "n2"), ask(&mut story, "n3")];
     story.wait(100);
     heard.into_iter().for_each(|id| arrive(&mut story, id));
-    let none =
-        RaftEvent::State { term: 6, role: Role::Follower, voted_for: None, leader: None, why: "higher_term".into() };
+    let none = RaftEvent::State {
+        term: 6,
+        role: Role::Follower,
+        voted_for: None,
+        leader: None,
+        why: "higher_term".into(),
+    };
     happens(&mut story, "n2", none);
     let (candidate, why) = ("n1".into(), "log_not_up_to_date".into());
     happens(&mut story, "n2", RaftEvent::Vote { term: 6, candidate, granted: false, why });
@@ -94,7 +111,11 @@ pub fn partition() -> Story {
         for b in ["n3", "n4", "n5"] {
             for (from, to) in [(a, b), (b, a)] {
                 let rule = LinkRule { cut: true, ..LinkRule::default() };
-                story.happens("keeper", false, What::Link(Link::Rule { from: from.into(), to: to.into(), rule }));
+                story.happens(
+                    "keeper",
+                    false,
+                    What::Link(Link::Rule { from: from.into(), to: to.into(), rule }),
+                );
             }
         }
     }
@@ -174,7 +195,11 @@ pub fn calm() -> Story {
 pub fn only(running: &[&str]) -> Story {
     let mut story = calm();
     for node in NODES.iter().filter(|n| !running.contains(n)) {
-        story.happens(node, false, What::Process(Process::Ended { how: "killed by SIGKILL".into() }));
+        story.happens(
+            node,
+            false,
+            What::Process(Process::Ended { how: "killed by SIGKILL".into() }),
+        );
     }
     story
 }
@@ -190,11 +215,19 @@ pub fn split_vote() -> Story {
             candidate,
             "voted",
         );
-        let vote =
-            |granted, why: &str| RaftEvent::Vote { term: 2, candidate: candidate.into(), granted, why: why.into() };
+        let vote = |granted, why: &str| RaftEvent::Vote {
+            term: 2,
+            candidate: candidate.into(),
+            granted,
+            why: why.into(),
+        };
         happens(&mut story, voter, vote(true, ""));
         happens(&mut story, refuses, vote(false, "already_voted"));
-        happens(&mut story, candidate, RaftEvent::Votes { from: vec![candidate.into(), voter.into()] });
+        happens(
+            &mut story,
+            candidate,
+            RaftEvent::Votes { from: vec![candidate.into(), voter.into()] },
+        );
     }
     story
 }
@@ -202,7 +235,8 @@ pub fn split_vote() -> Story {
 /// Nothing that the leader sends reaches n4; n4 still reaches the leader.
 pub fn deaf() -> Story {
     let mut story = calm();
-    let (from, to, rule) = ("n2".into(), "n4".into(), LinkRule { cut: true, ..LinkRule::default() });
+    let (from, to, rule) =
+        ("n2".into(), "n4".into(), LinkRule { cut: true, ..LinkRule::default() });
     story.happens("keeper", false, What::Link(Link::Rule { from, to, rule }));
     story
 }
@@ -214,7 +248,11 @@ pub fn restarted() -> Story {
     let log: Vec<EntryView> = [(1, "no-op"), (2, "SET fig 3")].map(entry).into();
     for node in NODES {
         let nodes = NODES.map(String::from).into();
-        happens(&mut story, node, RaftEvent::Booted { term: 1, voted_for: None, applied: 0, log: log.clone(), nodes });
+        happens(
+            &mut story,
+            node,
+            RaftEvent::Booted { term: 1, voted_for: None, applied: 0, log: log.clone(), nodes },
+        );
     }
     story.state("n3", Role::Leader, 2, "n3", "won");
     append(&mut story, "n3", 3, &[(2, "no-op")]);

@@ -61,7 +61,9 @@ fn the_timeline_goes_back_too() {
     let renew = What::Command { text: "renew".into(), by: "lab".into(), refused: None };
     story.happens("keeper", false, renew).state("n5", Role::Leader, 1, "n5", "won");
     let mut stage = after(story);
-    let has = |stage: &Stage, era: &str| stage.draw().lines().any(|row| row.starts_with(" n") && row.contains(era));
+    let has = |stage: &Stage, era: &str| {
+        stage.draw().lines().any(|row| row.starts_with(" n") && row.contains(era))
+    };
     assert!(has(&stage, "n5 leads term 1") && !has(&stage, "n3 leads term 2"));
     assert!(has(stage.press("<esc><left>"), "n3 leads term 2"));
 
@@ -75,7 +77,10 @@ fn the_timeline_goes_back_too() {
     stage.press("<esc><left><left><left><left><left><left><left><left>");
     assert!(stage.ui.moment.as_ref().is_some_and(|moment| moment.world.volume.volumes.is_empty()));
     let seen = stage.draw();
-    assert!(seen.contains("gv0: 3 of 3 copies") && seen.contains("gv0: 2 of 3 copies, 2 to heal"), "{seen}");
+    assert!(
+        seen.contains("gv0: 3 of 3 copies") && seen.contains("gv0: 2 of 3 copies, 2 to heal"),
+        "{seen}"
+    );
 }
 
 /// Nobody led while the world was closed, however long that was.
@@ -122,7 +127,9 @@ fn a_refusal_shows_both_logs() {
         stage.act(Action::Time(event.at)).act(Action::Event(Arc::new(event)));
     }
     let page = stage.press("<esc>y").draw();
-    for seen in ["n2  …", "ends with entry 6 of term 5", "ends with entry 5 of term 5", "the longer one"] {
+    for seen in
+        ["n2  …", "ends with entry 6 of term 5", "ends with entry 5 of term 5", "the longer one"]
+    {
         assert!(page.contains(seen), "{seen}:\n{page}");
     }
 }
@@ -138,8 +145,9 @@ fn a_decision_is_played_again() {
         stage.world.apply(&event);
         stage.act(Action::Time(event.at)).act(Action::Event(Arc::new(event)));
     }
-    let decided =
-        |stage: &Stage| stage.draw().lines().find_map(|line| Some(line.split_once("Decided: ")?.1.to_owned()));
+    let decided = |stage: &Stage| {
+        stage.draw().lines().find_map(|line| Some(line.split_once("Decided: ")?.1.to_owned()))
+    };
     let mut played = |keys: &str| {
         let now = stage.press(keys).ui.now;
         let before = decided(stage.act(Action::Time(now + 10_000)));
@@ -151,11 +159,17 @@ fn a_decision_is_played_again() {
     assert_eq!(played("t"), last, "again");
     let before = played("<pgup>t");
     assert!(last.contains("It leads term 2") && before.contains("SET fig 4"), "{last} {before}");
-    assert!(decided(stage.press("<pgdn>")).is_some_and(|next| next == last), "a page is a decision");
+    assert!(
+        decided(stage.press("<pgdn>")).is_some_and(|next| next == last),
+        "a page is a decision"
+    );
     stage.press("y");
     assert!(stage.draw().contains("leader in term 2: a majority voted for it"), "{}", stage.draw());
     assert_eq!(decided(stage.press("<esc>")), Some(last), "and one is back at that moment");
-    assert!(stage.press("<esc>y").draw().contains("leader in term 2: a majority"), "where Esc has led out of the past");
+    assert!(
+        stage.press("<esc>y").draw().contains("leader in term 2: a majority"),
+        "where Esc has led out of the past"
+    );
     assert_eq!(stage.press("<esc><esc>x").typed(), "x");
 }
 
@@ -190,12 +204,23 @@ fn one_decision_is_told() {
         .wait(9_000);
     let falls = |term, leader: &str| {
         let (voted_for, leader) = (Some("n4".into()), Some(leader.into()));
-        RaftEvent::State { term, role: Role::Follower, voted_for, leader, why: "found_leader".into() }
+        RaftEvent::State {
+            term,
+            role: Role::Follower,
+            voted_for,
+            leader,
+            why: "found_leader".into(),
+        }
     };
     story.raft("n4", false, falls(3, "n2")).wait(9_000).append("n2", 2, 3, "no-op");
     story.raft("n2", false, RaftEvent::Committed { index: 2 }).wait(9_000);
     story.raft("n1", false, falls(3, "n2")).raft("n1", false, RaftEvent::Truncated { from: 1 });
-    let refuses = RaftEvent::Vote { term: 2, candidate: "n4".into(), granted: false, why: "stale_term".into() };
+    let refuses = RaftEvent::Vote {
+        term: 2,
+        candidate: "n4".into(),
+        granted: false,
+        why: "stale_term".into(),
+    };
     story.raft("n5", false, refuses);
     // n5's clock is behind.
     story.events.iter_mut().last().expect("it refused").at -= 1_500;
@@ -213,7 +238,10 @@ fn one_decision_is_told() {
         let seen = stage.press("<pgup>").draw();
         assert!(seen.contains(&format!("Decided: {decided}")), "{decided}\n{seen}");
         let page = stage.press("y").draw();
-        assert!(page.contains(&format!("Why? The chain of causes  {decided}")), "{decided}\n{page}");
+        assert!(
+            page.contains(&format!("Why? The chain of causes  {decided}")),
+            "{decided}\n{page}"
+        );
         stage.press("<esc>");
     }
 }
@@ -241,7 +269,14 @@ fn a_discarded_attempt_is_no_past() {
     stage.lesson(|view| view.phase = Phase::Acting);
     let mut led = Vec::new();
     for key in ["<esc><pgup>", "<pgup>"] {
-        led.push(stage.press(key).ui.moment.as_ref().and_then(|then| Some(then.world.raft.leader()?.0.clone())));
+        led.push(
+            stage
+                .press(key)
+                .ui
+                .moment
+                .as_ref()
+                .and_then(|then| Some(then.world.raft.leader()?.0.clone())),
+        );
     }
     assert_eq!(led, [Some("n3".to_owned()), Some("n1".to_owned())]);
 }
@@ -254,8 +289,7 @@ fn a_decision_can_be_read() {
         stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[view.at].lingers = lingers);
         stage.world = Default::default();
         stage.act(Action::Snapshot);
-        let won =
-            |event: &Event| matches!(&event.what, What::Raft(RaftEvent::State { term: 2, why, .. }) if why == "won");
+        let won = |event: &Event| matches!(&event.what, What::Raft(RaftEvent::State { term: 2, why, .. }) if why == "won");
         for event in super::moments::partition().events {
             let ends = won(&event);
             stage.world.apply(&event);
@@ -264,7 +298,8 @@ fn a_decision_can_be_read() {
                 break;
             }
         }
-        let (decided, now) = ("Decided: n3 has a majority of the votes. It leads term 2.", stage.ui.now);
+        let (decided, now) =
+            ("Decided: n3 has a majority of the votes. It leads term 2.", stage.ui.now);
         assert_eq!(stage.act(Action::Time(now + 1_900_000)).draw().contains(decided), lingers);
         assert_eq!(stage.press("x").typed(), "x");
         assert!(!stage.draw().contains(decided));
@@ -288,7 +323,10 @@ fn what_is_seen_is_explained() {
     }
     let page = stage.press("<esc>y").draw();
     assert!(page.contains("Why? The chain of causes  n1 has a majority"), "{page}");
-    assert!(stage.press("<esc><esc>2y").draw().contains("candidate in term 2"), "that node is asked about");
+    assert!(
+        stage.press("<esc><esc>2y").draw().contains("candidate in term 2"),
+        "that node is asked about"
+    );
 }
 
 /// Why a line was refused: what is down or cut at that moment.
@@ -303,7 +341,8 @@ fn a_refusal_is_explained() {
         began: 0,
     };
     story.happens("shell", false, typed(1));
-    let why = |story: &super::story::Story| Stage::moment(story, "en", 120, 40).press("<esc>y").draw();
+    let why =
+        |story: &super::story::Story| Stage::moment(story, "en", 120, 40).press("<esc>y").draw();
     let seen = why(&story);
     assert!(seen.contains("SET a 1  (exit status 1)") && seen.contains("n1 -> n3  cut"), "{seen}");
     story.happens("shell", false, typed(0)).wait(30_000).happens("shell", false, typed(0));
@@ -327,7 +366,10 @@ fn a_refusal_is_explained() {
         .happens("glfsheal", false, ended("ended"))
         .happens("shell", false, types("cat /mnt/gv1/map", 1));
     let seen = why(&story);
-    assert!(["lab kill server2", "echo 1 >", "cat /mnt"].iter().all(|done| seen.contains(done)), "{seen}");
+    assert!(
+        ["lab kill server2", "echo 1 >", "cat /mnt"].iter().all(|done| seen.contains(done)),
+        "{seen}"
+    );
     assert_eq!(seen.matches("glfsh").count(), 1, "in the story alone: {seen}");
 
     // Of a volume: that too few of its bricks run, and who ended them, but not how the stage was set.
@@ -342,7 +384,10 @@ fn a_refusal_is_explained() {
     stage.lesson(|view| view.record.steps.entry("kill".into()).or_default().begun = begun);
     let seen = stage.press("<esc>y").draw();
     let page = seen.split("Why?").nth(1).unwrap_or_default();
-    assert!(["With 1 of 3 copies", "lab kill server3"].iter().all(|said| page.contains(said)), "{seen}");
+    assert!(
+        ["With 1 of 3 copies", "lab kill server3"].iter().all(|said| page.contains(said)),
+        "{seen}"
+    );
     assert!(!page.contains("lab start"), "{seen}");
 }
 
@@ -350,7 +395,11 @@ fn a_refusal_is_explained() {
 #[test]
 fn what_was_decided_is_explained() {
     let mut story = super::moments::election();
-    story.state("n1", Role::Leader, 6, "n1", "won").raft("n3", true, RaftEvent::Committed { index: 5 });
+    story.state("n1", Role::Leader, 6, "n1", "won").raft(
+        "n3",
+        true,
+        RaftEvent::Committed { index: 5 },
+    );
     let seen = Stage::moment(&story, "en", 120, 40).press("<esc>y").draw();
     let page = seen.split("Why?").nth(1).unwrap_or_default();
     assert!(page.contains("leader") && !page.contains("commits"), "{seen}");
@@ -364,7 +413,13 @@ fn a_step_down_is_explained() {
     let hears = |story: &mut super::story::Story, who: &str| {
         story.state(who, Role::Follower, 9, "", "higher_term");
     };
-    story.state("n4", Role::Candidate, 9, "n4", "election_timeout").message("n4", "n2", "RequestVote", "term 9", false);
+    story.state("n4", Role::Candidate, 9, "n4", "election_timeout").message(
+        "n4",
+        "n2",
+        "RequestVote",
+        "term 9",
+        false,
+    );
     hears(&mut story, "n2");
     story.message("n1", "n2", "AppendEntries", "term 2", false);
     // A heartbeat comes of itself.
@@ -373,7 +428,9 @@ fn a_step_down_is_explained() {
     hears(&mut story, "n1");
     let seen = Stage::moment(&story, "en", 120, 40).press("<esc>1y").draw();
     let page: Vec<&str> = seen.lines().filter(|line| line.contains(" in term 9: ")).collect();
-    let who = page.iter().filter_map(|line| line.split(" in term 9: ").next()?.split_whitespace().rev().nth(1));
+    let who = page
+        .iter()
+        .filter_map(|line| line.split(" in term 9: ").next()?.split_whitespace().rev().nth(1));
     assert_eq!(who.collect::<Vec<_>>(), ["n4", "n2", "n1"], "{seen}");
 }
 
@@ -392,20 +449,34 @@ fn a_healing_is_a_cause() {
     story.happens("keeper", false, command("heal"));
     let healing = story.events[begins].id.clone();
     for (from, to) in [("n3", "n1"), ("n1", "n3"), ("n5", "n1"), ("n1", "n5")] {
-        let rule = What::Link(Link::Rule { from: from.into(), to: to.into(), rule: LinkRule::default() });
-        story.happens("keeper", true, rule).events.iter_mut().last().expect("a rule").cause = Some(healing.clone());
+        let rule =
+            What::Link(Link::Rule { from: from.into(), to: to.into(), rule: LinkRule::default() });
+        story.happens("keeper", true, rule).events.iter_mut().last().expect("a rule").cause =
+            Some(healing.clone());
     }
     story.wait(500).message("n3", "n1", "AppendEntries", "term 2", false);
     story.state("n1", Role::Follower, 2, "n3", "higher_term");
     let steps_down = story.events.len();
-    story.state("n1", Role::Follower, 2, "n3", "found_leader").raft("n1", false, RaftEvent::Truncated { from: 4 });
+    story.state("n1", Role::Follower, 2, "n3", "found_leader").raft(
+        "n1",
+        false,
+        RaftEvent::Truncated { from: 4 },
+    );
     let removes = story.events.len();
     story.happens("keeper", false, command("kill n3"));
-    story.happens("n3", true, What::Process(Process::Ended { how: "killed by SIGKILL".into() })).wait(500);
+    story
+        .happens("n3", true, What::Process(Process::Ended { how: "killed by SIGKILL".into() }))
+        .wait(500);
     let (voted_for, why) = (Some("n1".into()), "election_timeout".into());
     let stands = RaftEvent::State { term: 3, role: Role::Candidate, voted_for, leader: None, why };
     story.raft("n1", false, stands).message("n1", "n5", "RequestVote", "term 3", false);
-    story.state("n5", Role::Follower, 3, "n1", "voted").message("n5", "n1", "RequestVoteReply", "term 3", false);
+    story.state("n5", Role::Follower, 3, "n1", "voted").message(
+        "n5",
+        "n1",
+        "RequestVoteReply",
+        "term 3",
+        false,
+    );
     story.state("n1", Role::Leader, 3, "n1", "won");
     let (mut pages, last) = (Vec::new(), story.events.len());
     for (i, event) in story.events.into_iter().enumerate() {
@@ -416,7 +487,15 @@ fn a_healing_is_a_cause() {
         stage.act(Action::Time(event.at)).act(Action::Event(Arc::new(event)));
         if [steps_down, removes, last].contains(&(i + 1)) {
             let seen = stage.press("<esc><pgup>y").draw();
-            pages.push(seen.split("Why?").nth(1).unwrap_or_default().lines().skip(2).collect::<Vec<_>>().join("\n"));
+            pages.push(
+                seen.split("Why?")
+                    .nth(1)
+                    .unwrap_or_default()
+                    .lines()
+                    .skip(2)
+                    .collect::<Vec<_>>()
+                    .join("\n"),
+            );
             stage.press("<esc><esc>");
         }
     }
@@ -426,7 +505,10 @@ fn a_healing_is_a_cause() {
     };
     in_order(&pages[0], &["-> n2  cut", "n3     leader", "lab heal", "n1     follower"]);
     in_order(&pages[1], &["-> n2  cut", "n3     leader", "SET plum 11", "n1     removes"]);
-    in_order(&pages[2], &["lab kill n3", "n3     killed", "n1     candidate", "n5     follower", "n1     leader"]);
+    in_order(
+        &pages[2],
+        &["lab kill n3", "n3     killed", "n1     candidate", "n5     follower", "n1     leader"],
+    );
     assert!(!pages[2].contains("lab heal"), "{}\n\n{}", pages[0], pages[2]);
 }
 
@@ -439,12 +521,23 @@ fn a_majority_is_a_cause() {
         story.wait(3_000).happens("keeper", false, command);
         let id = story.events.last().map(|event| event.id.clone());
         for (who, what) in came {
-            story.happens(who, true, what).events.iter_mut().last().expect("it came").cause.clone_from(&id);
+            story
+                .happens(who, true, what)
+                .events
+                .iter_mut()
+                .last()
+                .expect("it came")
+                .cause
+                .clone_from(&id);
         }
     };
     let kills = || What::Process(Process::Ended { how: "killed by SIGKILL".into() });
     let ways = |rule: &LinkRule| {
-        let way = |from: &str, to: &str| Link::Rule { from: from.into(), to: to.into(), rule: rule.clone() };
+        let way = |from: &str, to: &str| Link::Rule {
+            from: from.into(),
+            to: to.into(),
+            rule: rule.clone(),
+        };
         ["n3", "n4", "n5"]
             .iter()
             .flat_map(|n| [way("n1", n), way(n, "n1")])
@@ -473,7 +566,10 @@ fn a_majority_is_a_cause() {
     };
     let in_order = |page: &str, words: &[&str]| {
         let mut lines = page.lines();
-        assert!(words.iter().all(|word| lines.any(|line| line.contains(word))), "{words:?}\n{page}");
+        assert!(
+            words.iter().all(|word| lines.any(|line| line.contains(word))),
+            "{words:?}\n{page}"
+        );
     };
     let mut story = super::moments::calm();
     does(&mut story, "kill n2", vec![("n2", kills())]);
@@ -489,9 +585,24 @@ fn a_majority_is_a_cause() {
     in_order(&why(&story), &[&done[..], &["candidate in term 3", "no more than 2 of 5"]].concat());
     does(&mut story, "heal", ways(&LinkRule::default()));
     stands(&mut story, 4, "split");
-    story.message("n4", "n1", "RequestVote", "term 4", false).state("n1", Role::Follower, 4, "n4", "voted");
-    story.message("n1", "n4", "RequestVoteReply", "term 4", false).state("n4", Role::Leader, 4, "n4", "won");
-    in_order(&why(&story), &[&done[..], &["lab heal", "candidate in term 4", "leader in term 4"]].concat());
+    story.message("n4", "n1", "RequestVote", "term 4", false).state(
+        "n1",
+        Role::Follower,
+        4,
+        "n4",
+        "voted",
+    );
+    story.message("n1", "n4", "RequestVoteReply", "term 4", false).state(
+        "n4",
+        Role::Leader,
+        4,
+        "n4",
+        "won",
+    );
+    in_order(
+        &why(&story),
+        &[&done[..], &["lab heal", "candidate in term 4", "leader in term 4"]].concat(),
+    );
 
     let mut story = super::moments::calm();
     let rule = LinkRule { loss: 100, ..LinkRule::default() };
@@ -513,7 +624,8 @@ fn a_majority_is_a_cause() {
 fn the_stage_is_no_cause() {
     let mut story = super::story::story();
     let ended = |how: &str| What::Process(Process::Ended { how: how.into() });
-    let command = |text: &str, by: &str| What::Command { text: text.into(), by: by.into(), refused: None };
+    let command =
+        |text: &str, by: &str| What::Command { text: text.into(), by: by.into(), refused: None };
     let cut = LinkRule { cut: true, ..LinkRule::default() };
     story
         .happens("keeper", false, command("renew", "check"))
@@ -522,7 +634,10 @@ fn the_stage_is_no_cause() {
         .state("n2", Role::Follower, 2, "n1", "found_leader")
         .wait(3_000);
     let cut = What::Link(Link::Rule { from: "n1".into(), to: "n2".into(), rule: cut });
-    story.happens("keeper", false, command("cut n1 n2", "lab")).happens("keeper", true, cut).wait(3_000);
+    story
+        .happens("keeper", false, command("cut n1 n2", "lab"))
+        .happens("keeper", true, cut)
+        .wait(3_000);
     let (term, voted_for, why) = (9, Some("n2".into()), "election_timeout".into());
     let stands = RaftEvent::State { term, role: Role::Candidate, voted_for, leader: None, why };
     story.raft("n2", false, stands);

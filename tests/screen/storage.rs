@@ -24,7 +24,9 @@ fn begin() -> Story {
 /// Three servers; the first has met the second.
 pub fn strangers() -> Story {
     let mut story = begin();
-    for (server, knows) in [("server1", Some("server2")), ("server2", Some("server1")), ("server3", None)] {
+    for (server, knows) in
+        [("server1", Some("server2")), ("server2", Some("server1")), ("server3", None)]
+    {
         let peers = knows.map(|name| (name.to_owned(), true)).into_iter().collect();
         let who = format!("{server}/glusterd");
         let (role, machine) = ("glusterd".into(), server.into());
@@ -60,7 +62,11 @@ fn volume(story: &mut Story, replica: usize) -> Volume {
     story.happens(MOUNT, false, What::Process(Process::Started { role, machine, pid: 50 }));
     let volumes = vec![("/mnt/gv0".into(), "gv0".into())];
     story.happens("keeper", false, What::Disk(DiskContents::Mounts { volumes }));
-    story.happens("server1/glusterd", false, What::Volume(VolumeEvent::Volume(Box::new(volume.clone()))));
+    story.happens(
+        "server1/glusterd",
+        false,
+        What::Volume(VolumeEvent::Volume(Box::new(volume.clone()))),
+    );
     volume
 }
 
@@ -75,8 +81,16 @@ fn file(path: &str, missed: &[usize]) -> File {
 fn lies(story: &mut Story, volume: &Volume, files: [Vec<File>; 3]) {
     let third = u32::MAX / 3;
     for ((i, list), brick) in (0..).zip(files).zip(&volume.bricks) {
-        let files = Files { list, whole: true, range: Some((i * third + u32::from(i > 0), (i + 1) * third)) };
-        story.happens("keeper", false, What::Disk(DiskContents::Brick { brick: brick.name(), files }));
+        let files = Files {
+            list,
+            whole: true,
+            range: Some((i * third + u32::from(i > 0), (i + 1) * third)),
+        };
+        story.happens(
+            "keeper",
+            false,
+            What::Disk(DiskContents::Brick { brick: brick.name(), files }),
+        );
     }
 }
 
@@ -95,7 +109,9 @@ pub fn brick_down() -> Story {
 pub fn split_brain() -> Story {
     let mut story = begin();
     let volume = volume(&mut story, 3);
-    let score = |(missed, text): (&[usize], &str)| vec![File { text: text.into(), ..file("/score", missed) }];
+    let score = |(missed, text): (&[usize], &str)| {
+        vec![File { text: text.into(), ..file("/score", missed) }]
+    };
     let files = [(&[1, 2][..], "3:1"), (&[], ""), (&[0, 1], "2:2")].map(score);
     lies(&mut story, &volume, files);
     story
@@ -122,9 +138,17 @@ pub fn slow_write() -> Story {
     let mut story = begin();
     let names: Vec<String> = volume(&mut story, 3).bricks.iter().map(Brick::name).collect();
     story.happens("keeper", false, What::Clock { speed: 0.1, frozen: false });
-    let client = |i: usize| (MOUNT, "client", "way-network", vec![("brick", &*names[i]), ("fops", "XATTROP+WRITE")]);
-    let disk =
-        |i: usize| (&*names[i], "posix", "way-disk", vec![("calls", "pwrite(/data/brick1/gv0/valley, 4 bytes)")]);
+    let client = |i: usize| {
+        (MOUNT, "client", "way-network", vec![("brick", &*names[i]), ("fops", "XATTROP+WRITE")])
+    };
+    let disk = |i: usize| {
+        (
+            &*names[i],
+            "posix",
+            "way-disk",
+            vec![("calls", "pwrite(/data/brick1/gv0/valley, 4 bytes)")],
+        )
+    };
     for (who, layer, note, args) in [
         (MOUNT, "vfs", "way-write", vec![("path", "/valley"), ("size", "4"), ("offset", "0")]),
         (MOUNT, "fuse", "way-fuse", vec![("fop", "WRITE")]),
@@ -138,7 +162,13 @@ pub fn slow_write() -> Story {
         client(2),
     ] {
         let args = args.into_iter().map(|(key, value)| (key.into(), value.into())).collect();
-        let step = VolumeEvent::Step { volume: "gv0".into(), request: 9, layer: layer.into(), note: note.into(), args };
+        let step = VolumeEvent::Step {
+            volume: "gv0".into(),
+            request: 9,
+            layer: layer.into(),
+            note: note.into(),
+            args,
+        };
         story.happens(who, false, What::Volume(step));
     }
     story
@@ -149,16 +179,35 @@ pub fn one_image() -> Story {
     const AT: &str = "/var/lib/lxc/aufstest2/rootfs";
     let mut story = begin();
     let layers = ["/var/lib/lxc/aufstest2/writable", "/var/lib/lxc/aufstest1/rootfs"];
-    let branch =
-        |(path, permission): (&&str, &str)| BranchInfo { path: (*path).into(), permission: permission.into(), free: 1 };
+    let branch = |(path, permission): (&&str, &str)| BranchInfo {
+        path: (*path).into(),
+        permission: permission.into(),
+        free: 1,
+    };
     let branches = layers.iter().zip(["rw", "ro"]).map(branch).collect();
     let at = || AT.to_owned();
     let mut says = |what| {
         story.wait(20).happens("mount:/var/lib/lxc", false, What::Union(what));
     };
-    says(UnionEvent::Branches { at: at(), branches, options: String::new(), because: "mount".into() });
-    says(UnionEvent::CopiedUp { at: at(), path: "/etc/hostname".into(), from: 1, to: 0, bytes: 10 });
-    says(UnionEvent::Placed { at: at(), path: "/home/你好".into(), branch: 0, policy: "tdp".into() });
+    says(UnionEvent::Branches {
+        at: at(),
+        branches,
+        options: String::new(),
+        because: "mount".into(),
+    });
+    says(UnionEvent::CopiedUp {
+        at: at(),
+        path: "/etc/hostname".into(),
+        from: 1,
+        to: 0,
+        bytes: 10,
+    });
+    says(UnionEvent::Placed {
+        at: at(),
+        path: "/home/你好".into(),
+        branch: 0,
+        policy: "tdp".into(),
+    });
     says(UnionEvent::WhiteoutMade { at: at(), path: "/usr/share".into(), branch: 0 });
     says(UnionEvent::Removed { at: at(), path: "/usr/share".into(), branch: None });
     let name = |path: &str, given: &[usize], hidden: &[usize], whiteouts: &[usize]| UnionName {
@@ -192,7 +241,9 @@ pub fn one_image() -> Story {
         dead: false,
     }];
     let room = Room { rootfs: AT.into(), fstype: "fuse.aufs".into(), mounts };
-    for what in [ContainerEvent::State { state: "RUNNING".into(), pid: 77 }, ContainerEvent::Room(room)] {
+    for what in
+        [ContainerEvent::State { state: "RUNNING".into(), pid: 77 }, ContainerEvent::Room(room)]
+    {
         says("container:aufstest2", what);
     }
     let own = DiskContents::Own { container: "aufstest2".into(), wrote: (layers[0].into(), 38, 2) };
@@ -205,11 +256,14 @@ pub fn one_image() -> Story {
 fn a_branch_is_taken_away() {
     let mut story = one_image();
     let branches = story.events.iter().find_map(|event| match &event.what {
-        What::Union(UnionEvent::Branches { branches, at, .. }) => Some((branches[..1].to_vec(), at.clone())),
+        What::Union(UnionEvent::Branches { branches, at, .. }) => {
+            Some((branches[..1].to_vec(), at.clone()))
+        }
         _ => None,
     });
     let (branches, at) = branches.unwrap();
-    let gone = UnionEvent::Branches { at, branches, options: String::new(), because: "remount".into() };
+    let gone =
+        UnionEvent::Branches { at, branches, options: String::new(), because: "remount".into() };
     story.wait(20).happens("mount:/var/lib/lxc", false, What::Union(gone));
     assert!(Stage::storage(&story, Picture::Union, "en", 120, 40).draw().contains("passwd"));
 }

@@ -65,7 +65,10 @@ fn does(effect: &Effect) -> bool {
 
 /// Whether work is thrown away.
 fn loses(effect: &Effect) -> bool {
-    matches!(effect, Effect::Lesson(Wish::Undo | Wish::Reset | Wish::Solve) | Effect::Leave { sure: true })
+    matches!(
+        effect,
+        Effect::Lesson(Wish::Undo | Wish::Reset | Wish::Solve) | Effect::Leave { sure: true }
+    )
 }
 
 proptest! {

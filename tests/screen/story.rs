@@ -55,7 +55,11 @@ impl Story {
         self.happens(who, false, What::Process(Process::Started { role, machine, pid }));
         self.happens(who, false, What::Output { line: format!("{who}: listening, 节点已启动") });
         let nodes = nodes.iter().map(|n| (*n).to_owned()).collect();
-        self.raft(who, true, RaftEvent::Booted { term: 0, voted_for: None, applied: 0, log: vec![], nodes })
+        self.raft(
+            who,
+            true,
+            RaftEvent::Booted { term: 0, voted_for: None, applied: 0, log: vec![], nodes },
+        )
     }
 
     /// Node `who` takes a role.
@@ -76,14 +80,30 @@ impl Story {
 
     /// An entry is appended by node `who`.
     pub fn append(&mut self, who: &str, index: u64, term: u64, text: &str) -> &mut Self {
-        self.raft(who, true, RaftEvent::Appended { entries: vec![EntryView { index, term, text: text.into() }] })
+        self.raft(
+            who,
+            true,
+            RaftEvent::Appended { entries: vec![EntryView { index, term, text: text.into() }] },
+        )
     }
 
     /// A message leaves; it arrives if `arrives`.
-    pub fn message(&mut self, from: &str, to: &str, kind: &str, note: &str, arrives: bool) -> &mut Self {
+    pub fn message(
+        &mut self,
+        from: &str,
+        to: &str,
+        kind: &str,
+        note: &str,
+        arrives: bool,
+    ) -> &mut Self {
         let id = format!("{from}#m{}", self.events.len());
-        let message =
-            Message { id: id.clone(), from: from.into(), to: to.into(), kind: kind.into(), note: note.into() };
+        let message = Message {
+            id: id.clone(),
+            from: from.into(),
+            to: to.into(),
+            kind: kind.into(),
+            note: note.into(),
+        };
         self.happens("keeper", true, What::Link(Link::Sent(message)));
         if arrives {
             self.happens("keeper", false, What::Link(Link::Delivered { id }));
@@ -120,24 +140,45 @@ fn elect(story: &mut Story) {
     story.wait(1500).state("n1", Role::Candidate, 2, "n1", "election_timeout");
     story.message("n1", "n2", "RequestVote", "term 2, lastLogIndex 0", true);
     for node in &NODES[1..] {
-        let vote = RaftEvent::Vote { term: 2, candidate: "n1".into(), granted: true, why: String::new() };
+        let vote =
+            RaftEvent::Vote { term: 2, candidate: "n1".into(), granted: true, why: String::new() };
         story.raft(node, true, vote).state(node, Role::Follower, 2, "n1", "voted");
     }
     story.state("n1", Role::Leader, 2, "n1", "won").append("n1", 1, 2, "no-op");
 }
 
 fn replicate(story: &mut Story) {
-    let asked = RaftEvent::Asked { request: "c1:1".into(), text: "SET x 5".into(), forwarded_to: None };
-    story.raft("n1", false, asked).append("n1", 2, 2, "SET x 5").append("n1", 3, 2, "SET 城市 杭州");
+    let asked =
+        RaftEvent::Asked { request: "c1:1".into(), text: "SET x 5".into(), forwarded_to: None };
+    story.raft("n1", false, asked).append("n1", 2, 2, "SET x 5").append(
+        "n1",
+        3,
+        2,
+        "SET 城市 杭州",
+    );
     for (node, last) in [("n2", 3), ("n3", 3), ("n4", 1)] {
-        for (index, text) in [(1, "no-op"), (2, "SET x 5"), (3, "SET 城市 杭州")].into_iter().take(last) {
+        for (index, text) in
+            [(1, "no-op"), (2, "SET x 5"), (3, "SET 城市 杭州")].into_iter().take(last)
+        {
             story.append(node, index, 2, text);
         }
     }
-    story.raft("n1", true, RaftEvent::Committed { index: 3 }).raft("n1", true, RaftEvent::Applied { index: 3 });
+    story.raft("n1", true, RaftEvent::Committed { index: 3 }).raft(
+        "n1",
+        true,
+        RaftEvent::Applied { index: 3 },
+    );
     story.raft("n1", true, RaftEvent::Answered { request: "c1:1".into(), text: "OK".into() });
-    story.raft("n2", true, RaftEvent::Committed { index: 3 }).raft("n2", true, RaftEvent::Applied { index: 2 });
-    story.raft("n3", true, RaftEvent::Committed { index: 2 }).raft("n3", true, RaftEvent::Applied { index: 2 });
+    story.raft("n2", true, RaftEvent::Committed { index: 3 }).raft(
+        "n2",
+        true,
+        RaftEvent::Applied { index: 2 },
+    );
+    story.raft("n3", true, RaftEvent::Committed { index: 2 }).raft(
+        "n3",
+        true,
+        RaftEvent::Applied { index: 2 },
+    );
     story.append("n5", 1, 1, "SET old 1");
     story.append("n1", 4, 2, "INCR visits");
 }
@@ -148,10 +189,18 @@ fn trouble(story: &mut Story) {
     story.happens("n5", true, What::Process(Process::Ended { how: "killed by SIGKILL".into() }));
     for (from, to) in [("n1", "n4"), ("n4", "n1")] {
         let rule = LinkRule { cut: true, ..LinkRule::default() };
-        story.happens("keeper", false, What::Link(Link::Rule { from: from.into(), to: to.into(), rule }));
+        story.happens(
+            "keeper",
+            false,
+            What::Link(Link::Rule { from: from.into(), to: to.into(), rule }),
+        );
     }
     let rule = LinkRule { held: true, ..LinkRule::default() };
-    story.happens("keeper", false, What::Link(Link::Rule { from: "n3".into(), to: "n1".into(), rule }));
+    story.happens(
+        "keeper",
+        false,
+        What::Link(Link::Rule { from: "n3".into(), to: "n1".into(), rule }),
+    );
     story.timer("n2", 2400).timer("n3", 1800).wait(600);
     story.state("n4", Role::Candidate, 3, "n4", "election_timeout").timer("n4", 2000);
     story.message("n3", "n1", "AppendEntriesReply", "term 2, success, match 3", false);
@@ -162,6 +211,12 @@ fn trouble(story: &mut Story) {
     if let Some(id) = held {
         story.happens("keeper", false, What::Link(Link::Held { id }));
     }
-    story.wait(500).message("n1", "n2", "AppendEntries", "term 2, prev 3, 1 entry, commit 3", false);
+    story.wait(500).message(
+        "n1",
+        "n2",
+        "AppendEntries",
+        "term 2, prev 3, 1 entry, commit 3",
+        false,
+    );
     story.message("n4", "n3", "RequestVote", "term 3, lastLogIndex 1", false).wait(200);
 }

@@ -34,8 +34,14 @@ impl Stage {
     pub fn list(language: &str, width: u16, height: u16) -> Self {
         let story = story();
         let world = story.world();
-        let mut ui = Ui::new(Texts::new(language), Theme::new("dark", Depth::Full), (width, height), world.at);
-        let labs = Course::from_folder(Path::new("tests/screen/labs")).expect("the tests' own labs").labs;
+        let mut ui = Ui::new(
+            Texts::new(language),
+            Theme::new("dark", Depth::Full),
+            (width, height),
+            world.at,
+        );
+        let labs =
+            Course::from_folder(Path::new("tests/screen/labs")).expect("the tests' own labs").labs;
         ui.cards = labs.into_iter().zip([2, 0, 1]).map(|(lab, done)| Card { lab, done }).collect();
         story.events.iter().for_each(|e| ui.pulse.see(e));
         Self { ui, world, effects: Vec::new() }
@@ -46,7 +52,9 @@ impl Stage {
         let mut stage = Self::list(language, width, height);
         stage.ui.place = Place::Lab("election".into());
         let lab = Arc::clone(&stage.ui.cards[0].lab);
-        let done = |id: &str| (id.to_owned(), StepRecord { state: State::Passed, ..StepRecord::default() });
+        let done = |id: &str| {
+            (id.to_owned(), StepRecord { state: State::Passed, ..StepRecord::default() })
+        };
         let steps = BTreeMap::from([done("watch"), done("write")]);
         let view = View {
             probes: vec![Probe::Waiting; lab.steps[2].checks.len()],
@@ -82,7 +90,9 @@ impl Stage {
         let row = |y| (0..buffer.area.width).map(|x| buffer[(x, y)].symbol()).collect::<String>();
         let found = (0..buffer.area.height).flat_map(|y| {
             let row = row(y);
-            row.match_indices(text).map(|(at, _)| (row[..at].chars().count(), y)).collect::<Vec<_>>()
+            row.match_indices(text)
+                .map(|(at, _)| (row[..at].chars().count(), y))
+                .collect::<Vec<_>>()
         });
         found.map(|(x, y)| buffer[(u16::try_from(x).unwrap_or(0), y)].bg).collect()
     }
@@ -98,7 +108,12 @@ impl Stage {
     pub fn answered(&mut self, choice: &str) -> &mut Self {
         let answer = Answered { choice: choice.into(), ..Answered::default() };
         self.lesson(|view| {
-            view.record.steps.entry("kill".into()).or_default().answers.insert("notice".into(), answer);
+            view.record
+                .steps
+                .entry("kill".into())
+                .or_default()
+                .answers
+                .insert("notice".into(), answer);
         })
     }
 
@@ -110,7 +125,8 @@ impl Stage {
 
     /// What was typed into the shell since this was asked last.
     pub fn typed(&mut self) -> String {
-        let bytes = self.effects.drain(..).flat_map(|e| if let Effect::Type(b) = e { b } else { vec![] });
+        let bytes =
+            self.effects.drain(..).flat_map(|e| if let Effect::Type(b) = e { b } else { vec![] });
         String::from_utf8(bytes.collect()).expect("what was typed")
     }
 
@@ -152,7 +168,8 @@ impl Stage {
 }
 
 fn cells(world: &World, ui: &Ui, (width, height): (u16, u16)) -> Buffer {
-    let mut terminal = Terminal::new(TestBackend::new(width, height)).expect("a test backend never fails");
+    let mut terminal =
+        Terminal::new(TestBackend::new(width, height)).expect("a test backend never fails");
     terminal.draw(|frame| view(world, ui, frame)).expect("a test backend never fails");
     terminal.backend().buffer().clone()
 }

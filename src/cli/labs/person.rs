@@ -66,7 +66,8 @@ impl Person {
     ) -> Result<Self, String> {
         let state = std::env::temp_dir().join(format!("terrarium-person-{}", std::process::id()));
         let student = Student { seed, ..Student::default() };
-        progress::introduce(&state.join("terrarium/progress"), &student).map_err(|e| e.to_string())?;
+        progress::introduce(&state.join("terrarium/progress"), &student)
+            .map_err(|e| e.to_string())?;
         let texts = Texts::new(lang.tag());
         let glass = Glass::open(&state, labs.as_deref(), lang, size)?;
         let mut person = Self { lab: lab.clone(), glass, texts, size, labs, state, seed };
@@ -79,11 +80,17 @@ impl Person {
         let (lab, mut good) = (self.lab.clone(), true);
         for (at, step) in lab.steps.iter().enumerate() {
             let started = Instant::now();
-            let failed = self.step(at, step).err().map(|why| format!("{why}\n{}", self.glass.contents()));
+            let failed =
+                self.step(at, step).err().map(|why| format!("{why}\n{}", self.glass.contents()));
             good &= failed.is_none();
             // Where it cannot go on, the screen itself shows how.
             let stuck = failed.is_some() && self.solve().is_err();
-            said(Proof { step: step.id.clone(), case: "person".into(), failed, took: started.elapsed() });
+            said(Proof {
+                step: step.id.clone(),
+                case: "person".into(),
+                failed,
+                took: started.elapsed(),
+            });
             if stuck || last == Some(&step.id) {
                 break;
             }
@@ -121,9 +128,11 @@ impl Person {
         let mut was_there = false;
         self.wait(|person| {
             let screen = person.glass.contents();
-            let [list, opening] = ["app-tagline", "opening"].map(|id| screen.contains(&person.texts.get(id)));
+            let [list, opening] =
+                ["app-tagline", "opening"].map(|id| screen.contains(&person.texts.get(id)));
             // Enter again, where the world is still being closed.
-            let key = |rows: isize| ["k", "\r", "j"][usize::try_from(rows.signum() + 1).unwrap_or(1)];
+            let key =
+                |rows: isize| ["k", "\r", "j"][usize::try_from(rows.signum() + 1).unwrap_or(1)];
             person.glass.types(person.glass.below(&title).filter(|_| list).map_or("", key));
             was_there |= list;
             was_there && !list && !opening
@@ -138,7 +147,8 @@ impl Person {
             self.glass.menu("q");
         } else {
             self.glass.kill();
-            self.glass = Glass::open(&self.state, self.labs.as_deref(), self.texts.lang(), self.size)?;
+            self.glass =
+                Glass::open(&self.state, self.labs.as_deref(), self.texts.lang(), self.size)?;
         }
         self.enter()?;
         // Another window, and back.
@@ -170,9 +180,13 @@ impl Person {
         // Where something runs, or stands in the prompt, digits go there.
         let hears = self.glass.grey().is_some() || self.glass.last_row().contains("Esc 1");
         // One that has not come out yet may be answered anew, but need not.
-        let waits =
-            |question: &QuestionLine| hears && matches!(question.outcome, Outcome::Open | Outcome::Otherwise(_));
-        match (questions.iter().position(|question| waits(question) && self.glass.asks(question)), offer) {
+        let waits = |question: &QuestionLine| {
+            hears && matches!(question.outcome, Outcome::Open | Outcome::Otherwise(_))
+        };
+        match (
+            questions.iter().position(|question| waits(question) && self.glass.asks(question)),
+            offer,
+        ) {
             (Some(question), offer) => Sees::Question(question, offer.is_some()),
             (None, Some(_)) if check => Sees::Check,
             (None, Some(line)) if !self.is_over() => Sees::Command(line),
@@ -190,7 +204,8 @@ impl Person {
     fn step(&mut self, at: usize, step: &Step) -> Result<(), String> {
         let way = at + usize::try_from(self.seed).unwrap_or(0);
         let (mut last, mut since) = (Sees::Nothing, Instant::now());
-        let (mut looked, mut left, mut written) = (false, false, step.lines.iter().all(|line| !line.exercise));
+        let (mut looked, mut left, mut written) =
+            (false, false, step.lines.iter().all(|line| !line.exercise));
         let mut answered = BTreeMap::<usize, bool>::new();
         // Who worked in another order may meet commands that go wrong; what is offered must lead on all the same.
         let (mut hurries, mut strict) = (way % 4 == 1 && step.lines.len() > 1, true);
@@ -202,7 +217,10 @@ impl Person {
             if sees == Sees::Nothing || sees != last || may_come {
                 last = sees;
                 if since.elapsed() > PATIENCE {
-                    return Err("a dead end: there is nothing to do, or the check fails though all is done".into());
+                    return Err(
+                        "a dead end: there is nothing to do, or the check fails though all is done"
+                            .into(),
+                    );
                 }
                 continue;
             }
@@ -219,7 +237,10 @@ impl Person {
                 }
                 Sees::Question(i, _) if strict || answered.get(&i) != Some(&true) => {
                     if answered.get(&i) == Some(&true) {
-                        return Err(format!("the right answer to `{}` is refused", step.predict[i].id));
+                        return Err(format!(
+                            "the right answer to `{}` is refused",
+                            step.predict[i].id
+                        ));
                     }
                     let right = (way + i) % 3 != 1 || answered.contains_key(&i);
                     if !self.answer(at, i, right)? {
@@ -232,14 +253,18 @@ impl Person {
                     let second = self.kept(at).commands(self.texts.lang()).swap_remove(1).line;
                     self.enters(&second, |person| person.glass.grey().is_some())?;
                 }
-                Sees::Check | Sees::Stuck if !std::mem::replace(&mut written, true) => self.write(at, step)?,
+                Sees::Check | Sees::Stuck if !std::mem::replace(&mut written, true) => {
+                    self.write(at, step)?
+                }
                 Sees::Stuck | Sees::Question(..) if !std::mem::replace(&mut strict, true) => {
                     self.glass.menu("u");
                     self.glass.types("\r");
                     answered.clear();
                 }
                 Sees::Stuck | Sees::Question(..) => {
-                    return Err("only the step's beginning helps, though all was done in its order".into());
+                    return Err(
+                        "only the step's beginning helps, though all was done in its order".into(),
+                    );
                 }
                 Sees::Command(_) => {
                     self.command(at, way, strict)?;
@@ -251,7 +276,10 @@ impl Person {
                     if self.check()? {
                         let wrong = answered.iter().find(|(_, right)| !**right);
                         return wrong.map_or(Ok(()), |(i, _)| {
-                            Err(format!("it passes with a wrong answer to `{}`", step.predict[*i].id))
+                            Err(format!(
+                                "it passes with a wrong answer to `{}`",
+                                step.predict[*i].id
+                            ))
                         });
                     }
                     continue;
@@ -268,7 +296,9 @@ impl Person {
         let names = &kept.record.steps.get(&kept.step().id).cloned().unwrap_or_default().names;
         let is = match asked.options {
             Options::Nodes => names.get(&asked.is).cloned().unwrap_or_default(),
-            Options::These(_) => text::fill(&asked.is, &|name| kept.vars.get(name).or(names.get(name)).cloned()),
+            Options::These(_) => {
+                text::fill(&asked.is, &|name| kept.vars.get(name).or(names.get(name)).cloned())
+            }
         };
         let question = &kept.questions(self.texts.lang())[question];
         let at_choice = question.choices.iter().position(|(choice, _)| (*choice == is) == right);
@@ -281,7 +311,10 @@ impl Person {
         let (id, choice) = (asked.id.clone(), question.choices[at_choice].0.clone());
         let taken = |person: &mut Self| {
             let kept = person.kept(at);
-            kept.record.steps[&kept.step().id].answers.get(&id).is_some_and(|answer| answer.choice == choice)
+            kept.record.steps[&kept.step().id]
+                .answers
+                .get(&id)
+                .is_some_and(|answer| answer.choice == choice)
         };
         // Where another question came between, the digit went there: one looks again.
         let since = Instant::now();
@@ -296,7 +329,8 @@ impl Person {
 
     /// Types the next command as it is displayed, or takes it with Tab, and waits until it is done.
     fn command(&mut self, at: usize, way: usize, strict: bool) -> Result<(), String> {
-        let done = |person: &Self| person.kept(at).record.steps[&person.lab.steps[at].id].typed.len();
+        let done =
+            |person: &Self| person.kept(at).record.steps[&person.lab.steps[at].id].typed.len();
         let before = done(self);
         let displayed = self.glass.command().or_else(|| self.glass.offer()).unwrap_or_default();
         // What has no room in the prompt ends in dots: Tab takes all of it.
@@ -305,8 +339,13 @@ impl Person {
         // Advice after a mistake need not be one of the step's commands; and messages are brought again and again.
         let free = !strict
             || displayed == "lab deliver"
-            || self.kept(at).commands(self.texts.lang()).iter().all(|listed| listed.line != displayed);
-        let entered = self.enters(line, |person| done(person) > before || free && person.glass.grey().is_some());
+            || self
+                .kept(at)
+                .commands(self.texts.lang())
+                .iter()
+                .all(|listed| listed.line != displayed);
+        let entered = self
+            .enters(line, |person| done(person) > before || free && person.glass.grey().is_some());
         entered.map_err(|_| format!("typed as displayed, it is not done: {displayed}"))
     }
 
@@ -326,14 +365,16 @@ impl Person {
     fn write(&mut self, at: usize, step: &Step) -> Result<(), String> {
         let kept = self.kept(at);
         for to_type in step.lines.iter().filter(|line| line.exercise) {
-            self.glass.types(&(text::fill(&to_type.line, &|name| kept.vars.get(name).cloned()) + "\r"));
+            self.glass
+                .types(&(text::fill(&to_type.line, &|name| kept.vars.get(name).cloned()) + "\r"));
         }
         self.wait(|person| person.offers("offer-check"))
     }
 
     /// Checks. Whether the step is passed.
     fn check(&mut self) -> Result<bool, String> {
-        let verdicts = ["check-passed", "check-failed", "offer-answer"].map(|id| self.texts.get(id));
+        let verdicts =
+            ["check-passed", "check-failed", "offer-answer"].map(|id| self.texts.get(id));
         let verdict = |person: &mut Self| {
             let row = person.glass.last_row();
             verdicts.iter().position(|verdict| row.starts_with(verdict))

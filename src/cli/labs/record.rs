@@ -24,7 +24,8 @@ const SETTLES: Duration = Duration::from_secs(10);
 
 /// Inside a world: lets the author do the step, and writes the draft into a new folder.
 pub fn record(folder: &Path, nodes: usize) -> Result<(), String> {
-    let stage = Live::connect(&wire::socket_path(), "check").map_err(|e| format!("reaching the keeper: {e}"))?;
+    let stage = Live::connect(&wire::socket_path(), "check")
+        .map_err(|e| format!("reaching the keeper: {e}"))?;
     let context = Context::begin(Arc::new(stage));
     let said = |e: std::io::Error| format!("{}: {e}", folder.display());
     eprintln!("{}", texts().get("record-hello"));
@@ -32,7 +33,11 @@ pub fn record(folder: &Path, nodes: usize) -> Result<(), String> {
     Command::new("bash").args(["--rcfile", "/tmp/record.bashrc", "-i"]).status().map_err(said)?;
     if nodes > 0 {
         // A minority finds no leader.
-        let _ = wait(&context, &serde_yaml::from_str("one_leader: {}").map_err(|e| e.to_string())?, SETTLES);
+        let _ = wait(
+            &context,
+            &serde_yaml::from_str("one_leader: {}").map_err(|e| e.to_string())?,
+            SETTLES,
+        );
     }
     let lines = typed(&std::fs::read_to_string("/tmp/record.lines").map_err(said)?);
     let draft = draft(&context, nodes, &lines).ok_or_else(|| texts().get("record-nothing"))?;

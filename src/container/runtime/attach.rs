@@ -26,7 +26,10 @@ use crate::sandbox::inherited::stand_on;
 /// Every namespace that a container has. Its view of control groups it has in common with the world on a kernel without such views.
 fn spaces(pid: i32) -> CloneFlags {
     let groups = |whose: &str| fs::read_link(format!("/proc/{whose}/ns/cgroup")).ok();
-    let all = CloneFlags::CLONE_NEWUSER | CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWPID | CloneFlags::CLONE_NEWUTS;
+    let all = CloneFlags::CLONE_NEWUSER
+        | CloneFlags::CLONE_NEWNS
+        | CloneFlags::CLONE_NEWPID
+        | CloneFlags::CLONE_NEWUTS;
     let all = all | CloneFlags::CLONE_NEWIPC | CloneFlags::CLONE_NEWNET;
     if groups("self") == groups(&pid.to_string()) { all } else { all | CloneFlags::CLONE_NEWCGROUP }
 }
@@ -47,7 +50,12 @@ pub fn run(command: &[String], client: &mut Client, status: &Status) -> Result<i
 }
 
 /// The parent: tells the monitor, passes the terminal through, waits.
-fn follow(command: &[String], client: &mut Client, child: Pid, master: Option<OwnedFd>) -> Result<i32, Error> {
+fn follow(
+    command: &[String],
+    client: &mut Client,
+    child: Pid,
+    master: Option<OwnedFd>,
+) -> Result<i32, Error> {
     let command = if command.is_empty() { vec!["shell".into()] } else { command.to_vec() };
     let unseen = std::env::var_os(crate::world::UNSEEN).is_some();
     let mut tell = |what| {
@@ -102,9 +110,15 @@ fn prepare(
 }
 
 fn environment(home: &str) -> Environment {
-    let path = std::env::var("PATH").map_or_else(|_| PATH.into(), |path| with_system_folders(&path));
+    let path =
+        std::env::var("PATH").map_or_else(|_| PATH.into(), |path| with_system_folders(&path));
     // An image has no other language; bash would complain.
-    let own = [("PATH", path), ("HOME", home.into()), ("container", "lxc".into()), ("LANG", "C.UTF-8".into())];
+    let own = [
+        ("PATH", path),
+        ("HOME", home.into()),
+        ("container", "lxc".into()),
+        ("LANG", "C.UTF-8".into()),
+    ];
     let kept = std::env::vars().filter(|(name, _)| !name.starts_with("LC_"));
     kept.chain(own.map(|(name, value)| (name.into(), value))).collect()
 }

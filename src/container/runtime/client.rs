@@ -17,7 +17,12 @@ impl Client {
     pub fn connect(place: &ContainerDir) -> io::Result<Option<Self>> {
         match UnixStream::connect(place.socket()) {
             Ok(stream) => Ok(Some(Self { stream })),
-            Err(e) if [io::ErrorKind::NotFound, io::ErrorKind::ConnectionRefused].contains(&e.kind()) => Ok(None),
+            Err(e)
+                if [io::ErrorKind::NotFound, io::ErrorKind::ConnectionRefused]
+                    .contains(&e.kind()) =>
+            {
+                Ok(None)
+            }
             Err(e) => Err(e),
         }
     }

@@ -16,10 +16,12 @@ pub type Environment = Vec<(String, String)>;
 
 /// Becomes a program; returns only if that fails. A name without `/` is looked for in the `PATH` of `environment`.
 pub fn become_program(command: &[String], environment: &Environment) -> Error {
-    let (program, args) = command.split_first().map_or(("", &[][..]), |(program, args)| (program.as_str(), args));
+    let (program, args) =
+        command.split_first().map_or(("", &[][..]), |(program, args)| (program.as_str(), args));
     let _ = inherited::close_the_rest(); // ours are marked anyway
     reset_signals();
-    let source = Command::new(program).args(args).env_clear().envs(environment.iter().cloned()).exec();
+    let source =
+        Command::new(program).args(args).env_clear().envs(environment.iter().cloned()).exec();
     Error::Io { doing: format!("Failed to exec \"{program}\""), source }
 }
 

@@ -33,11 +33,13 @@ pub fn become_container(spec: &Spec, plan: &Plan, holder: &OwnedFd) -> Error {
 
 /// First and second movement: the mounts of the world picked up, the root changed and furnished.
 fn make(spec: &Spec, plan: &Plan, holder: &OwnedFd) -> Result<(), Error> {
-    let network = if spec.shares_network() { CloneFlags::empty() } else { CloneFlags::CLONE_NEWNET };
+    let network =
+        if spec.shares_network() { CloneFlags::empty() } else { CloneFlags::CLONE_NEWNET };
     let spaces = CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWIPC | network;
     setns(holder, spaces).doing(|| "enter the new namespaces")?;
     let none = None::<&str>;
-    mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_SLAVE, none).doing(|| "keep our mounts to ourselves")?;
+    mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_SLAVE, none)
+        .doing(|| "keep our mounts to ourselves")?;
     let root = root_of(plan)?;
     let picked = plan.steps.iter().map(pick_up).collect::<Result<Vec<_>, _>>()?;
     change_root(&root)?;
@@ -52,9 +54,11 @@ fn make(spec: &Spec, plan: &Plan, holder: &OwnedFd) -> Result<(), Error> {
 fn root_of(plan: &Plan) -> Result<String, Error> {
     let (none, bind) = (None::<&str>, MsFlags::MS_BIND | MsFlags::MS_REC);
     let path = &plan.rootfs;
-    mount(Some(path.as_str()), path.as_str(), none, bind, none).doing(|| format!("open the root filesystem {path}"))?;
+    mount(Some(path.as_str()), path.as_str(), none, bind, none)
+        .doing(|| format!("open the root filesystem {path}"))?;
     if plan.rootfs_flags != Flags::default() {
-        change_flags(path, plan.rootfs_flags).doing(|| format!("set lxc.rootfs.options of {path}"))?;
+        change_flags(path, plan.rootfs_flags)
+            .doing(|| format!("set lxc.rootfs.options of {path}"))?;
     }
     Ok(path.clone())
 }
@@ -82,7 +86,9 @@ fn described(mount: &Mount) -> String {
     match &mount.source {
         Source::Outside { path, .. } => format!("bind {path} to {} in the container", mount.target),
         Source::Inside(path) => format!("bind the container's {path} to {}", mount.target),
-        Source::Fs { fstype, name } => format!("mount {fstype} ({name}) at {} in the container", mount.target),
+        Source::Fs { fstype, name } => {
+            format!("mount {fstype} ({name}) at {} in the container", mount.target)
+        }
     }
 }
 
@@ -96,7 +102,9 @@ fn change_root(root: &str) -> Result<(), Error> {
 fn carry_out(step: &Step, picked: Option<OwnedFd>) -> Result<(), Error> {
     match step {
         Step::Link(path, target) => match symlink(target, path) {
-            Err(e) if e.kind() != io::ErrorKind::AlreadyExists => Err(e).doing(|| format!("make the link {path}")),
+            Err(e) if e.kind() != io::ErrorKind::AlreadyExists => {
+                Err(e).doing(|| format!("make the link {path}"))
+            }
             _ => Ok(()),
         },
         Step::Mount(mount) => match put_down(mount, picked.as_ref()) {
@@ -116,11 +124,21 @@ fn put_down(what: &Mount, picked: Option<&OwnedFd>) -> io::Result<()> {
         (_, Some(mount)) => {
             detached_tree::attach(mount, target)?;
             let bound = matches!(what.source, Source::Outside { .. });
-            if bound && what.flags != Flags::default() { change_flags(target, what.flags) } else { Ok(()) }
+            if bound && what.flags != Flags::default() {
+                change_flags(target, what.flags)
+            } else {
+                Ok(())
+            }
         }
         (Source::Fs { fstype, name }, None) => {
             let flags = MsFlags::from_bits_truncate(what.flags.0);
-            Ok(mount(Some(name.as_str()), target, Some(fstype.as_str()), flags, Some(what.data.as_str()))?)
+            Ok(mount(
+                Some(name.as_str()),
+                target,
+                Some(fstype.as_str()),
+                flags,
+                Some(what.data.as_str()),
+            )?)
         }
         (Source::Inside(path), None) => {
             mount(Some(path.as_str()), target, none, MsFlags::MS_BIND, none)?;
@@ -134,7 +152,9 @@ fn make_place(mount: &Mount) -> io::Result<()> {
     let target = Path::new(&mount.target);
     match mount.create {
         _ if target.symlink_metadata().is_ok() => Ok(()),
-        None => Err(io::Error::other("it has no such folder; `create=dir` in the options makes it")),
+        None => {
+            Err(io::Error::other("it has no such folder; `create=dir` in the options makes it"))
+        }
         Some(Create::Dir) => make_dir(target),
         Some(Create::File) => match fs::File::create(target) {
             Err(e) if e.kind() == io::ErrorKind::NotFound => {
@@ -187,13 +207,20 @@ const MOST_PROCESSES: u64 = 1024;
 /// Sets the bound on processes for ourselves and what we start; the kernel counts for each user namespace by itself.
 pub fn bound_processes() {
     use nix::sys::resource::{Resource, getrlimit, setrlimit};
-    let most = getrlimit(Resource::RLIMIT_NPROC).map_or(MOST_PROCESSES, |(_, hard)| hard.min(MOST_PROCESSES));
+    let most = getrlimit(Resource::RLIMIT_NPROC)
+        .map_or(MOST_PROCESSES, |(_, hard)| hard.min(MOST_PROCESSES));
     let _ = setrlimit(Resource::RLIMIT_NPROC, most, most);
 }
 
 /// What pid 1 finds in its environment.
 fn environment() -> Environment {
     let term = std::env::var("TERM").unwrap_or_else(|_| "linux".into());
-    let fixed = [("PATH", PATH), ("HOME", "/root"), ("USER", "root"), ("container", "lxc"), ("TERM", &term)];
+    let fixed = [
+        ("PATH", PATH),
+        ("HOME", "/root"),
+        ("USER", "root"),
+        ("container", "lxc"),
+        ("TERM", &term),
+    ];
     fixed.map(|(name, value)| (name.into(), value.into())).into()
 }

@@ -33,7 +33,9 @@ fn is_dead(container: i32, mounted: &Mounted) -> bool {
             && words.split(|byte| *byte == 0).any(|word| word == mounted.target.as_bytes())
             && space(*pid) == space(container)
     };
-    mounted.fstype == "fuse.glusterfs" && mounted.source.contains(":/") && !everybody().iter().any(serves)
+    mounted.fstype == "fuse.glusterfs"
+        && mounted.source.contains(":/")
+        && !everybody().iter().any(serves)
 }
 
 /// What is mounted besides the furniture. A mount of the configuration is told by what it says it is bound from.
@@ -45,7 +47,8 @@ fn mounted(spec: &Spec, points: &BTreeMap<&str, Point>) -> Vec<Mounted> {
             Source::Fs { name, .. } => (mount.target, name),
         })
         .collect();
-    let told = points.iter().filter(|(target, _)| sources.contains_key(**target) || !is_furniture(target));
+    let told =
+        points.iter().filter(|(target, _)| sources.contains_key(**target) || !is_furniture(target));
     let mounted = told.map(|(target, point)| Mounted {
         target: (*target).into(),
         source: sources.get(*target).cloned().unwrap_or_else(|| point.source.into()),
@@ -59,8 +62,12 @@ const SHOWN_MOUNTS: usize = 16;
 
 /// Whether what is mounted there belongs to every room.
 fn is_furniture(target: &str) -> bool {
-    let below = |folder: &str| target.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-    target == "/" || target == OWN_PATH || ["/proc", "/sys", "/dev", "/run"].iter().any(|folder| below(folder))
+    let below = |folder: &str| {
+        target.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    };
+    target == "/"
+        || target == OWN_PATH
+        || ["/proc", "/sys", "/dev", "/run"].iter().any(|folder| below(folder))
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -98,7 +105,8 @@ mod tests {
     fn the_topmost_mount_counts() {
         let info = "1 0 0:1 / / rw - fuse.aufs none rw\n2 1 0:2 / /mnt rw shared:1 - ext4 /dev/vda rw\n\
                     3 2 0:3 / /mnt rw - fuse.glusterfs server1:/gv0 rw\n";
-        let types: Vec<_> = points(info).into_iter().map(|(at, point)| (at, point.fstype)).collect();
+        let types: Vec<_> =
+            points(info).into_iter().map(|(at, point)| (at, point.fstype)).collect();
         assert_eq!(types, [("/", "fuse.aufs"), ("/mnt", "fuse.glusterfs")]);
     }
 
@@ -108,7 +116,8 @@ mod tests {
         let info = "1 0 0:1 / / rw - ext4 /dev/vda rw\n2 1 0:2 / /proc rw - proc proc rw\n3 1 0:3 / /dev/pts rw - devpts d rw\n\
                     4 1 0:4 / /srv rw - fuse.glusterfs server1:/gv0 rw\n5 1 0:1 /mnt/x /data rw - ext4 /dev/vda rw\n";
         let spec = Spec { mounts: vec!["/mnt/x data none bind 0 0".into()], ..Spec::default() };
-        let told: Vec<_> = mounted(&spec, &points(info)).into_iter().map(|m| (m.target, m.source)).collect();
+        let told: Vec<_> =
+            mounted(&spec, &points(info)).into_iter().map(|m| (m.target, m.source)).collect();
         let pair = |a: &str, b: &str| (a.to_string(), b.to_string());
         assert_eq!(told, [pair("/data", "/mnt/x"), pair("/srv", "server1:/gv0")]);
     }

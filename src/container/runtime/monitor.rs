@@ -114,8 +114,10 @@ impl Monitor {
     /// Connects to the world and says what there is.
     fn introduce(&mut self, launch: &Launch) {
         let name = format!("container:{}", self.place.name);
-        let introduction = Introduction { name, role: "container".into(), ..Introduction::default() };
-        let answer = |question: Question| question.answer(Err("a container is asked by `lxc-info`".into()));
+        let introduction =
+            Introduction { name, role: "container".into(), ..Introduction::default() };
+        let answer =
+            |question: Question| question.answer(Err("a container is asked by `lxc-info`".into()));
         if let Ok(reporter) = Reporter::connect(&socket_path(), introduction, answer) {
             self.reporter = reporter;
         }
@@ -174,7 +176,11 @@ impl Monitor {
             Err(e) => return Err(e.into()),
         }
         let any = |at: usize| fds[at].any().unwrap_or(false);
-        Ok(Ready { ended: any(0), knocked: any(1), clients: (0..self.clients.len()).filter(|i| any(2 + i)).collect() })
+        Ok(Ready {
+            ended: any(0),
+            knocked: any(1),
+            clients: (0..self.clients.len()).filter(|i| any(2 + i)).collect(),
+        })
     }
 
     fn welcome(&mut self) {
@@ -190,14 +196,17 @@ impl Monitor {
         let asked = read_frame::<Request>(&mut self.clients[at].stream);
         let answered = match asked {
             Ok(request) => {
-                let reply = self.reply(at, request).unwrap_or_else(|e| Reply::Refused(e.to_string()));
+                let reply =
+                    self.reply(at, request).unwrap_or_else(|e| Reply::Refused(e.to_string()));
                 write_frame(&mut self.clients[at].stream, &reply)
             }
             Err(e) => Err(e),
         };
         if answered.is_err() {
             let gone = self.clients.swap_remove(at);
-            gone.attached.into_iter().for_each(|pid| self.report(ContainerEvent::Detached { pid, code: 137 }));
+            gone.attached
+                .into_iter()
+                .for_each(|pid| self.report(ContainerEvent::Detached { pid, code: 137 }));
         }
     }
 

@@ -49,7 +49,8 @@ fn lease(who: &str) -> Result<Ipv4Addr, Error> {
         let path = folder.join(address.to_string());
         match fs::OpenOptions::new().write(true).create_new(true).open(&path) {
             Ok(mut file) => {
-                io::Write::write_all(&mut file, who.as_bytes()).doing(|| format!("write {}", path.display()))?;
+                io::Write::write_all(&mut file, who.as_bytes())
+                    .doing(|| format!("write {}", path.display()))?;
                 return Ok(address);
             }
             Err(e) if e.kind() == io::ErrorKind::AlreadyExists => {
@@ -60,7 +61,9 @@ fn lease(who: &str) -> Result<Ipv4Addr, Error> {
             Err(e) => return Err(e).doing(|| format!("make {}", path.display())),
         }
     }
-    Err(Error::said(format!("every address from 10.0.3.{FIRST} to 10.0.3.{LAST} is taken; set lxc.net.0.ipv4.address")))
+    Err(Error::said(format!(
+        "every address from 10.0.3.{FIRST} to 10.0.3.{LAST} is taken; set lxc.net.0.ipv4.address"
+    )))
 }
 
 fn virtual_ones(spec: &Spec) -> impl Iterator<Item = (u32, &Net)> {
@@ -81,13 +84,21 @@ pub fn outside(spec: &Spec, holder: i32) -> Result<(), Error> {
         for (number, net) in virtual_ones(spec) {
             let outer = format!("veth{holder}.{number}");
             let made = pair(&handle, number, net, &outer, holder).await;
-            made.map_err(|e| Error::said(format!("lxc.net.{number}: cannot make the pair {outer}: {e}")))?;
+            made.map_err(|e| {
+                Error::said(format!("lxc.net.{number}: cannot make the pair {outer}: {e}"))
+            })?;
         }
         Ok(())
     })
 }
 
-async fn pair(handle: &Handle, number: u32, net: &Net, outer: &str, holder: i32) -> Result<(), String> {
+async fn pair(
+    handle: &Handle,
+    number: u32,
+    net: &Net,
+    outer: &str,
+    holder: i32,
+) -> Result<(), String> {
     let words = |e: rtnetlink::Error| e.to_string();
     let arriving = arriving(number);
     handle.link().add(LinkVeth::new(outer, &arriving).build()).execute().await.map_err(words)?;
@@ -107,14 +118,21 @@ async fn bridge(handle: &Handle, name: &str) -> Result<u32, String> {
         return Ok(there);
     }
     if name != BRIDGE {
-        return Err(format!("there is no bridge {name} (ip link add {name} type bridge makes one)"));
+        return Err(format!(
+            "there is no bridge {name} (ip link add {name} type bridge makes one)"
+        ));
     }
     let words = |e: rtnetlink::Error| e.to_string();
     // LXC's own address for it; else it would change with each container that comes and goes, and the others lose the bridge for seconds.
     let bridge = LinkBridge::new(name).address(vec![0x00, 0x16, 0x3e, 0, 0, 0]).build();
     handle.link().add(bridge).execute().await.map_err(words)?;
     let made = index(handle, name).await?;
-    handle.address().add(made, IpAddr::V4(BRIDGE_ADDRESS), BRIDGE_BITS).execute().await.map_err(words)?;
+    handle
+        .address()
+        .add(made, IpAddr::V4(BRIDGE_ADDRESS), BRIDGE_BITS)
+        .execute()
+        .await
+        .map_err(words)?;
     bring_up(handle, made).await?;
     Ok(made)
 }
@@ -125,8 +143,14 @@ async fn bring_up(handle: &Handle, index: u32) -> Result<(), String> {
 }
 
 async fn index(handle: &Handle, name: &str) -> Result<u32, String> {
-    let found: Option<LinkMessage> =
-        handle.link().get().match_name(name.to_string()).execute().try_next().await.map_err(|e| e.to_string())?;
+    let found: Option<LinkMessage> = handle
+        .link()
+        .get()
+        .match_name(name.to_string())
+        .execute()
+        .try_next()
+        .await
+        .map_err(|e| e.to_string())?;
     found.map(|link| link.header.index).ok_or_else(|| format!("no interface {name}"))
 }
 
@@ -159,7 +183,10 @@ async fn furnish(handle: &Handle, number: u32, net: &Net) -> Result<(), String> 
     bring_up(handle, index).await?;
     match net.gateway.as_deref().map(|g| if g == "auto" { Ok(BRIDGE_ADDRESS) } else { g.parse() }) {
         None => Ok(()),
-        Some(Err(_)) => Err(format!("ipv4.gateway: `{}` is not an address", net.gateway.as_deref().unwrap_or(""))),
+        Some(Err(_)) => Err(format!(
+            "ipv4.gateway: `{}` is not an address",
+            net.gateway.as_deref().unwrap_or("")
+        )),
         Some(Ok(gateway)) => {
             let route = RouteMessageBuilder::<Ipv4Addr>::new().gateway(gateway).build();
             handle.route().add(route).execute().await.map_err(words)
@@ -179,8 +206,10 @@ fn address(text: &str) -> Result<(IpAddr, u8), String> {
 
 /// Runs a conversation with the kernel on a runtime that lives no longer than it.
 fn talk<T>(conversation: impl AsyncFnOnce(Handle) -> Result<T, Error>) -> Result<T, Error> {
-    let runtime =
-        tokio::runtime::Builder::new_current_thread().enable_io().build().doing(|| "begin to talk netlink")?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_io()
+        .build()
+        .doing(|| "begin to talk netlink")?;
     runtime.block_on(async {
         let (connection, handle, _) = new_connection().doing(|| "open a netlink socket")?;
         let talking = tokio::spawn(connection);
@@ -199,6 +228,8 @@ mod tests {
     fn addresses() {
         assert_eq!(address("10.0.3.5/24"), Ok((IpAddr::V4(Ipv4Addr::new(10, 0, 3, 5)), 24)));
         assert_eq!(address("fd00::5").unwrap().1, 128);
-        assert!(address("10.0.3.5/33").is_err() && address("ten").unwrap_err().contains("10.0.3.5/24"));
+        assert!(
+            address("10.0.3.5/33").is_err() && address("ten").unwrap_err().contains("10.0.3.5/24")
+        );
     }
 }

@@ -19,11 +19,16 @@ const PROGRAM_DIRS: &[&str] = &["/usr/bin", "/bin", "/usr/sbin", "/sbin", "/usr/
 
 /// Finds out what this machine has for an image.
 pub fn host() -> Host {
-    let find = |name: &str| PROGRAM_DIRS.iter().map(|d| format!("{d}/{name}")).find(|p| Path::new(p).is_file());
+    let find = |name: &str| {
+        PROGRAM_DIRS.iter().map(|d| format!("{d}/{name}")).find(|p| Path::new(p).is_file())
+    };
     let busybox = find("busybox").and_then(static_busybox);
     let names = if busybox.is_some() { EXTRA } else { TOOLS };
     let hosts = fs::read_to_string("/etc/hosts").unwrap_or_default();
-    let machines = hosts.lines().filter(|l| l.starts_with("10.77.")).fold(String::new(), |all, l| all + l + "\n");
+    let machines = hosts
+        .lines()
+        .filter(|l| l.starts_with("10.77."))
+        .fold(String::new(), |all, l| all + l + "\n");
     let own = own_program().map(|p| p.display().to_string());
     let helpers = shims::MOUNT_HELPERS.iter().map(ToString::to_string).collect();
     Host { busybox, tools: names.split(' ').filter_map(find).collect(), own, helpers, machines }
@@ -33,7 +38,8 @@ fn static_busybox(path: String) -> Option<(String, Vec<String>)> {
     if !libraries(&path).ok()?.is_empty() {
         return None;
     }
-    let listed = Command::new(&path).arg("--list-full").output().ok().filter(|o| o.status.success())?;
+    let listed =
+        Command::new(&path).arg("--list-full").output().ok().filter(|o| o.status.success())?;
     let applets = String::from_utf8(listed.stdout).ok()?.lines().map(String::from).collect();
     Some((path, applets))
 }
@@ -114,7 +120,8 @@ fn copy_bytes(from: &Path, to: &Path) -> io::Result<()> {
 /// Sets permission bits; those that change ids only where the world allows them (see `sandbox::seccomp`).
 fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     let set = |mode| fs::set_permissions(path, fs::Permissions::from_mode(mode));
-    set(mode & 0o7777).or_else(|refused| if mode & 0o6000 == 0 { Err(refused) } else { set(mode & 0o1777) })
+    set(mode & 0o7777)
+        .or_else(|refused| if mode & 0o6000 == 0 { Err(refused) } else { set(mode & 0o1777) })
 }
 
 /// Copies a whole tree: files, links, directories, permissions, owners where we may.
@@ -149,7 +156,12 @@ pub fn size(root: &Path) -> u64 {
     fn walk(path: &Path, seen: &mut BTreeSet<(u64, u64)>) -> u64 {
         let Ok(meta) = fs::symlink_metadata(path) else { return 0 };
         if meta.is_dir() {
-            return fs::read_dir(path).into_iter().flatten().flatten().map(|e| walk(&e.path(), seen)).sum();
+            return fs::read_dir(path)
+                .into_iter()
+                .flatten()
+                .flatten()
+                .map(|e| walk(&e.path(), seen))
+                .sum();
         }
         if meta.nlink() > 1 && !seen.insert((meta.dev(), meta.ino())) { 0 } else { meta.len() }
     }
@@ -160,7 +172,8 @@ pub fn size(root: &Path) -> u64 {
 pub fn destroy(place: &ContainerDir) -> Result<(), Error> {
     let dir = place.dir();
     let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-    let below = mounts.lines().filter_map(|l| l.split(' ').nth(4)).find(|p| Path::new(p).starts_with(&dir));
+    let below =
+        mounts.lines().filter_map(|l| l.split(' ').nth(4)).find(|p| Path::new(p).starts_with(&dir));
     if let Some(point) = below {
         return Err(Error::said(format!("{point} is mounted: unmount it first (umount {point})")));
     }

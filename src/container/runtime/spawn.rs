@@ -57,7 +57,11 @@ fn follow(pid: Pid, mut line: PipeReader) -> Result<Running, Error> {
     let process = open_pid(pid.as_raw())?;
     let mut wrong = String::new();
     line.read_to_string(&mut wrong).doing(|| "listen to pid 1")?;
-    if wrong.is_empty() { Ok(Running { pid, process, holder: None }) } else { Err(Error::said(wrong)) }
+    if wrong.is_empty() {
+        Ok(Running { pid, process, holder: None })
+    } else {
+        Err(Error::said(wrong))
+    }
 }
 
 /// A process that only waits; its namespaces are the container's. Dropped, it ends.
@@ -68,7 +72,8 @@ pub struct Holder {
 
 impl Holder {
     fn new(spec: &Spec) -> Result<Self, Error> {
-        let network = if spec.shares_network() { CloneFlags::empty() } else { CloneFlags::CLONE_NEWNET };
+        let network =
+            if spec.shares_network() { CloneFlags::empty() } else { CloneFlags::CLONE_NEWNET };
         let spaces = CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWIPC | network;
         let pid = in_namespaces(spaces, Some(Ids::Same), || {
             loop {

@@ -84,10 +84,14 @@ fn include(path: &str) -> Result<Vec<(String, String)>, String> {
     let read = |p: &Path| fs::read_to_string(p).map(|text| (p.display().to_string(), text));
     let there = Path::new(path);
     if there.is_dir() {
-        let mut files: Vec<_> = fs::read_dir(there).map_err(|e| e.to_string())?.flatten().map(|e| e.path()).collect();
+        let mut files: Vec<_> =
+            fs::read_dir(there).map_err(|e| e.to_string())?.flatten().map(|e| e.path()).collect();
         files.retain(|f| f.extension().is_some_and(|e| e == "conf"));
         files.sort();
-        return files.iter().map(|f| read(f).map_err(|e| format!("{}: {e}", f.display()))).collect();
+        return files
+            .iter()
+            .map(|f| read(f).map_err(|e| format!("{}: {e}", f.display())))
+            .collect();
     }
     read(there).map(|file| vec![file]).map_err(|e| e.to_string())
 }
@@ -106,7 +110,11 @@ fn shared(path: &str) -> Option<String> {
 
 /// Finds out what the machine offers for a plan.
 pub fn facts(spec: &Spec) -> Facts {
-    let devices = DEVICES.iter().filter(|d| Path::new("/dev").join(d).exists()).map(|d| (*d).to_string()).collect();
+    let devices = DEVICES
+        .iter()
+        .filter(|d| Path::new("/dev").join(d).exists())
+        .map(|d| (*d).to_string())
+        .collect();
     let own_program = own_program().map(|p| p.display().to_string());
     Facts { devices, tty_group: has_tty_group(), own_network: !spec.shares_network(), own_program }
 }
@@ -116,7 +124,9 @@ fn has_tty_group() -> bool {
     let map = fs::read_to_string("/proc/self/gid_map").unwrap_or_default();
     map.lines().any(|line| {
         let mut fields = line.split_whitespace().filter_map(|field| field.parse::<u32>().ok());
-        fields.next().is_some_and(|first| first <= 5 && fields.nth(1).is_some_and(|count| 5 - first < count))
+        fields
+            .next()
+            .is_some_and(|first| first <= 5 && fields.nth(1).is_some_and(|count| 5 - first < count))
     })
 }
 

@@ -42,7 +42,8 @@ impl Evaluate for Client {
             }
             Err(why) => (self.fails && context.word(&self.node).is_some(), "failed", why),
         };
-        let mut result = CheckResult::new("client", passed, saw).with("node", node).with("request", request);
+        let mut result =
+            CheckResult::new("client", passed, saw).with("node", node).with("request", request);
         if self.fails {
             result.hoped.key = "client.hoped_error".into();
         }

@@ -17,7 +17,11 @@ pub enum Clock {
 impl Evaluate for Clock {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let passed = context.world.frozen == (*self == Self::Frozen);
-        let result = CheckResult::new("clock", passed, if context.world.frozen { "frozen" } else { "running" });
+        let result = CheckResult::new(
+            "clock",
+            passed,
+            if context.world.frozen { "frozen" } else { "running" },
+        );
         result.with("wanted", word(self)).with("speed", context.world.speed)
     }
 }

@@ -44,7 +44,14 @@ fn index(node: &Node, entry: &str) -> Option<u64> {
 
 /// The names of the nodes that `holds` is true of.
 fn who(context: &Context, holds: impl Fn(&Node) -> bool) -> Vec<String> {
-    context.world.raft.nodes.iter().filter(|(_, node)| holds(node)).map(|(name, _)| name.clone()).collect()
+    context
+        .world
+        .raft
+        .nodes
+        .iter()
+        .filter(|(_, node)| holds(node))
+        .map(|(name, _)| name.clone())
+        .collect()
 }
 
 /// Names for a text; `–` for none.
@@ -64,7 +71,8 @@ impl Evaluate for Committed {
             self.on.iter().all(|word| context.word(word).is_some_and(|name| knows.contains(&name)))
         };
         let saw = if has.is_empty() { "nowhere" } else { "saw" };
-        let result = CheckResult::new("committed", passed, saw).with("entry", entry).with("has", list(&has));
+        let result =
+            CheckResult::new("committed", passed, saw).with("entry", entry).with("has", list(&has));
         result.with("knows", list(&knows)).with("majority", all / 2 + 1).with("nodes", all)
     }
 }
@@ -78,7 +86,11 @@ impl Evaluate for NotCommitted {
         };
         let nodes = &context.world.raft.nodes;
         let names = |fits: &dyn Fn(&String, &Node) -> bool| -> Vec<String> {
-            nodes.iter().filter(|(name, node)| fits(name, node)).map(|(name, _)| name.clone()).collect()
+            nodes
+                .iter()
+                .filter(|(name, node)| fits(name, node))
+                .map(|(name, _)| name.clone())
+                .collect()
         };
         let has = names(&|name, node| new(name, node).is_some());
         let knows = names(&|name, node| new(name, node).is_some_and(|i| node.commit >= i));
@@ -87,7 +99,12 @@ impl Evaluate for NotCommitted {
             (_, true) => "saw",
             (_, false) => "committed",
         };
-        let result = CheckResult::new("not_committed", knows.is_empty() && has.len() >= self.held_by, saw);
-        result.with("entry", entry).with("has", list(&has)).with("knows", list(&knows)).with("held_by", self.held_by)
+        let result =
+            CheckResult::new("not_committed", knows.is_empty() && has.len() >= self.held_by, saw);
+        result
+            .with("entry", entry)
+            .with("has", list(&has))
+            .with("knows", list(&knows))
+            .with("held_by", self.held_by)
     }
 }

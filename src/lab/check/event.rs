@@ -47,7 +47,9 @@ impl<'de> Visitor<'de> for Written {
 impl Evaluate for Seen {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let of = self.0.len();
-        let Some(row) = self.0.resolved(context) else { return CheckResult::new("seen", false, "none") };
+        let Some(row) = self.0.resolved(context) else {
+            return CheckResult::new("seen", false, "none");
+        };
         let seen = row.search(&context.events, context.start.frozen);
         let saw = match seen.reached {
             n if n < of && seen.spoiled => "spoiled",
@@ -66,8 +68,9 @@ impl Evaluate for Seen {
 /// The result with what the event tells, in the words of its kind (`seen.raft_state`) if there are any.
 fn told(mut result: CheckResult, event: &Event) -> CheckResult {
     let what = serde_json::to_value(&event.what).unwrap_or_default();
-    let inside =
-        |value: &Value| value.as_object().and_then(|map| map.iter().next().map(|(k, v)| (k.clone(), v.clone())));
+    let inside = |value: &Value| {
+        value.as_object().and_then(|map| map.iter().next().map(|(k, v)| (k.clone(), v.clone())))
+    };
     let Some((family, happening)) = inside(&what) else { return result };
     let Some((kind, fields)) = inside(&happening) else { return result };
     result.saw.key = format!("seen.{family}_{kind}|{}", result.saw.key);

@@ -42,25 +42,40 @@ impl Evaluate for File {
         let result = match context.shell(&line) {
             Ok(shelled) if shelled.status == 44 => CheckResult::new("file", self.absent, "absent"),
             Ok(shelled) if shelled.status == 0 => self.judge(context, &shelled.output),
-            Ok(shelled) => CheckResult::new("file", false, "unreadable").with("why", shelled.output.trim()),
+            Ok(shelled) => {
+                CheckResult::new("file", false, "unreadable").with("why", shelled.output.trim())
+            }
             Err(why) => CheckResult::new("file", false, "unreadable").with("why", why),
         };
         // Where to look is said as it must be typed in the world's own shell.
         let mut result = match self.on.as_ref().map(|server| context.name(server)) {
-            Some(on) => result.with("cat", format!("lab on {on} cat {path}")).with("path", format!("{on}:{path}")),
+            Some(on) => result
+                .with("cat", format!("lab on {on} cat {path}"))
+                .with("path", format!("{on}:{path}")),
             None => result.with("cat", format!("cat {path}")).with("path", path),
         };
         result.hoped.key = format!("file.{}", self.hoped());
-        result.with("wanted", self.contains.as_ref().or(self.equal.as_ref()).map_or(String::new(), |w| context.fill(w)))
+        result.with(
+            "wanted",
+            self.contains
+                .as_ref()
+                .or(self.equal.as_ref())
+                .map_or(String::new(), |w| context.fill(w)),
+        )
     }
 }
 
 impl File {
     fn judge(&self, context: &Context, content: &str) -> CheckResult {
-        let contains = self.contains.as_ref().is_none_or(|text| content.contains(&context.fill(text)));
-        let equal = self.equal.as_ref().is_none_or(|text| content.trim_end() == context.fill(text).trim_end());
+        let contains =
+            self.contains.as_ref().is_none_or(|text| content.contains(&context.fill(text)));
+        let equal = self
+            .equal
+            .as_ref()
+            .is_none_or(|text| content.trim_end() == context.fill(text).trim_end());
         let shown: String = content.chars().take(200).collect();
-        CheckResult::new("file", !self.absent && contains && equal, "there").with("content", shown.trim_end())
+        CheckResult::new("file", !self.absent && contains && equal, "there")
+            .with("content", shown.trim_end())
     }
 
     fn hoped(&self) -> &'static str {

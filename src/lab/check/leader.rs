@@ -24,9 +24,13 @@ pub struct Leaders {
 impl Evaluate for Leaders {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let leaders = leaders(context);
-        let all: Vec<_> = leaders.iter().map(|(name, term)| format!("{name} (term {term})")).collect();
-        let result =
-            CheckResult::new("leaders", leaders.len() == self.are, if all.is_empty() { "none" } else { "saw" });
+        let all: Vec<_> =
+            leaders.iter().map(|(name, term)| format!("{name} (term {term})")).collect();
+        let result = CheckResult::new(
+            "leaders",
+            leaders.len() == self.are,
+            if all.is_empty() { "none" } else { "saw" },
+        );
         result.with("are", self.are).with("leaders", all.join(", "))
     }
 }
@@ -42,15 +46,19 @@ impl Evaluate for OneLeader {
             node.alive && node.term == term && { node.leader.as_deref() == Some(leader.as_str()) }
         };
         let flock = nodes.iter().filter(|(name, node)| **name == leader || with_it(node)).count();
-        let barred = self.not.iter().any(|word| context.word(word).as_deref() == Some(leader.as_str()));
+        let barred =
+            self.not.iter().any(|word| context.word(word).as_deref() == Some(leader.as_str()));
         let saw = match leaders.len() {
             _ if barred => "barred",
             1 if flock * 2 > nodes.len() => "one",
             1 => "lonely",
             _ => "many",
         };
-        let all: Vec<_> = leaders.iter().map(|(name, term)| format!("{name} (term {term})")).collect();
-        let result = CheckResult::new("one_leader", saw == "one", saw).with("leader", &leader).with("term", term);
+        let all: Vec<_> =
+            leaders.iter().map(|(name, term)| format!("{name} (term {term})")).collect();
+        let result = CheckResult::new("one_leader", saw == "one", saw)
+            .with("leader", &leader)
+            .with("term", term);
         result.with("leaders", all.join(", ")).with("flock", flock).with("nodes", nodes.len())
     }
 }

@@ -35,7 +35,10 @@ impl Evaluate for Link {
         let rule = context.world.links.rule(&from, &to);
         let passed = match self.is {
             // To nobody leads no link.
-            Is::Clear => rule.is_clear() && [&self.from, &self.to].iter().all(|word| context.word(word).is_some()),
+            Is::Clear => {
+                rule.is_clear()
+                    && [&self.from, &self.to].iter().all(|word| context.word(word).is_some())
+            }
             Is::Cut => rule.cut,
             Is::Held => rule.held && !rule.cut,
         };

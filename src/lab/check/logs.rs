@@ -16,7 +16,8 @@ pub struct LogsEqual {}
 fn log(context: &Context, node: &str) -> Result<Vec<EntryView>, String> {
     let answer = context.ask(Command::Log(node.into()))?;
     let entries = answer.get("entries").cloned().unwrap_or(Value::Null);
-    serde_json::from_value(entries).map_err(|e| format!("the log of {node} is not what I know: {e}"))
+    serde_json::from_value(entries)
+        .map_err(|e| format!("the log of {node} is not what I know: {e}"))
 }
 
 impl Evaluate for LogsEqual {
@@ -27,7 +28,8 @@ impl Evaluate for LogsEqual {
             match log(context, node) {
                 Ok(log) => logs.push((node, log)),
                 Err(why) => {
-                    let result = CheckResult::new("logs_equal", false, "unreadable").with("node", node);
+                    let result =
+                        CheckResult::new("logs_equal", false, "unreadable").with("node", node);
                     return result.with("why", why).with("nodes", names);
                 }
             }
@@ -37,10 +39,16 @@ impl Evaluate for LogsEqual {
         };
         for (other, theirs) in rest {
             if let Some((a, b)) = difference(log, theirs) {
-                if let Some(down) = [first, other].into_iter().find(|node| !context.world.runs(node)) {
-                    return CheckResult::new("logs_equal", false, "down").with("node", down).with("nodes", names);
+                if let Some(down) =
+                    [first, other].into_iter().find(|node| !context.world.runs(node))
+                {
+                    return CheckResult::new("logs_equal", false, "down")
+                        .with("node", down)
+                        .with("nodes", names);
                 }
-                let result = CheckResult::new("logs_equal", false, "differ").with("a", first).with("b", other);
+                let result = CheckResult::new("logs_equal", false, "differ")
+                    .with("a", first)
+                    .with("b", other);
                 return result.with("a_has", a).with("b_has", b).with("nodes", names);
             }
         }
@@ -54,7 +62,8 @@ impl Evaluate for LogsEqual {
 fn difference(a: &[EntryView], b: &[EntryView]) -> Option<(String, String)> {
     let start = |log: &[EntryView]| log.first().map_or(0, |e| e.index);
     let from = start(a).max(start(b));
-    let rest = |log: &[EntryView]| log.iter().filter(|e| e.index >= from).cloned().collect::<Vec<_>>();
+    let rest =
+        |log: &[EntryView]| log.iter().filter(|e| e.index >= from).cloned().collect::<Vec<_>>();
     let (a, b) = (rest(a), rest(b));
     let longest = a.len().max(b.len());
     let at = (0..longest).find(|i| a.get(*i) != b.get(*i))?;

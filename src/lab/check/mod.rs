@@ -131,7 +131,11 @@ impl Context {
     /// The same context with the world and the events as they are now.
     #[must_use]
     pub fn now(&self) -> Self {
-        Self { world: self.stage.world(), events: self.stage.events_since(self.start.seq), ..self.clone() }
+        Self {
+            world: self.stage.world(),
+            events: self.stage.events_since(self.start.seq),
+            ..self.clone()
+        }
     }
 
     /// What selectors are looked up in.
@@ -147,7 +151,12 @@ impl Context {
     /// The text of a line that a person is to type: machines are those of when the step began.
     pub fn at_start(&self, text: &str) -> String {
         let then = Scene { now: &self.start, start: &self.start };
-        fill(text, &|name| self.vars.get(name).cloned().or_else(|| then.find(name).ok().filter(|found| found != name)))
+        fill(text, &|name| {
+            self.vars
+                .get(name)
+                .cloned()
+                .or_else(|| then.find(name).ok().filter(|found| found != name))
+        })
     }
 
     /// The machine of a selector written in a hole; a word that is no selector is nothing.
@@ -206,9 +215,13 @@ impl Context {
         loop {
             match answer.recv_timeout(Duration::from_millis(50)) {
                 Ok(result) => return result,
-                Err(std::sync::mpsc::RecvTimeoutError::Disconnected) => return Err("the world gave no answer".into()),
+                Err(std::sync::mpsc::RecvTimeoutError::Disconnected) => {
+                    return Err("the world gave no answer".into());
+                }
                 Err(_) if self.is_cancelled() => return Err("cancelled".into()),
-                Err(_) if Instant::now() >= deadline => return Err(format!("no answer in {} s", limit.as_secs())),
+                Err(_) if Instant::now() >= deadline => {
+                    return Err(format!("no answer in {} s", limit.as_secs()));
+                }
                 Err(_) => {}
             }
         }
@@ -259,7 +272,8 @@ impl Check {
         let mut result = self.kind.evaluate(context);
         if let Some(key) = &self.named {
             result.hoped.key.clone_from(key);
-            result.saw.key = if result.passed { key.clone() } else { format!("{key}-saw|{}", result.saw.key) };
+            result.saw.key =
+                if result.passed { key.clone() } else { format!("{key}-saw|{}", result.saw.key) };
             result.look.key = format!("{key}-look|{}", result.look.key);
         }
         result
@@ -268,9 +282,13 @@ impl Check {
     /// Whether it looks at the world's picture and its events alone, so that it may look again and again.
     pub fn only_watches(&self) -> bool {
         match &self.kind {
-            Kind::All(logic::All(checks)) | Kind::Any(logic::Any(checks)) => checks.iter().all(Self::only_watches),
+            Kind::All(logic::All(checks)) | Kind::Any(logic::Any(checks)) => {
+                checks.iter().all(Self::only_watches)
+            }
             Kind::Not(logic::Not(check)) => check.only_watches(),
-            Kind::Client(_) | Kind::Shell(_) | Kind::File(_) | Kind::Union(_) | Kind::Served(_) => false,
+            Kind::Client(_) | Kind::Shell(_) | Kind::File(_) | Kind::Union(_) | Kind::Served(_) => {
+                false
+            }
             Kind::LogsEqual(_) => false,
             _ => true,
         }
@@ -312,13 +330,16 @@ impl<'de> de::Visitor<'de> for CheckVisitor {
             } else if Some(key.as_str()) == self.extra {
                 extra = Some(map.next_value()?);
             } else if kind.is_some() {
-                return Err(de::Error::custom(format!("`{key}` is too much, expected one kind of check")));
+                return Err(de::Error::custom(format!(
+                    "`{key}` is too much, expected one kind of check"
+                )));
             } else {
                 kind = Some(Kind::read(&key, &mut map)?);
             }
         }
-        let kind =
-            kind.ok_or_else(|| de::Error::custom(format!("no check here, expected {}", Kind::NAMES.join(", "))))?;
+        let kind = kind.ok_or_else(|| {
+            de::Error::custom(format!("no check here, expected {}", Kind::NAMES.join(", ")))
+        })?;
         Ok((Check { kind, named }, extra))
     }
 }

@@ -40,22 +40,34 @@ pub enum Is {
 impl Evaluate for Node {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let hoped = self.hoped(context);
-        let found = context.word(&self.who).and_then(|name| Some((context.world.raft.nodes.get(&name)?, name)));
+        let found = context
+            .word(&self.who)
+            .and_then(|name| Some((context.world.raft.nodes.get(&name)?, name)));
         let Some((node, name)) = found else {
             return CheckResult::new("node", false, "nobody")
                 .with("who", context.name(&self.who))
                 .with("wanted", hoped);
         };
         let passed = self.is.is_none_or(|is| self.is_so(is, node, context, &name))
-            && self.term_above.as_ref().is_none_or(|other| term_of(context, other).is_some_and(|t| node.term > t));
+            && self
+                .term_above
+                .as_ref()
+                .is_none_or(|other| term_of(context, other).is_some_and(|t| node.term > t));
         let state = if paused(context, &name) { "paused".into() } else { role_of(node) };
-        let result = CheckResult::new("node", passed, "saw").with("who", &name).with("state", state);
+        let result =
+            CheckResult::new("node", passed, "saw").with("who", &name).with("state", state);
         result.with("term", node.term).with("wanted", hoped)
     }
 }
 
 impl Node {
-    fn is_so(&self, is: Is, node: &crate::world::raft::Node, context: &Context, name: &str) -> bool {
+    fn is_so(
+        &self,
+        is: Is,
+        node: &crate::world::raft::Node,
+        context: &Context,
+        name: &str,
+    ) -> bool {
         match is {
             Is::Up => node.alive,
             Is::Paused => paused(context, name),
@@ -66,7 +78,10 @@ impl Node {
     /// What is wanted, in the words of the protocol.
     fn hoped(&self, context: &Context) -> String {
         let is = self.is.map(word);
-        let above = self.term_above.as_ref().and_then(|other| Some(format!("term > {}", term_of(context, other)?)));
+        let above = self
+            .term_above
+            .as_ref()
+            .and_then(|other| Some(format!("term > {}", term_of(context, other)?)));
         [is, above].into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 }

@@ -68,7 +68,9 @@ impl From<Written> for Options {
     fn from(written: Written) -> Self {
         match written {
             Written::Word(NodesWord::Nodes) => Self::Nodes,
-            Written::These(these) => Self::These(these.into_iter().map(|o| (o, Text::default())).collect()),
+            Written::These(these) => {
+                Self::These(these.into_iter().map(|o| (o, Text::default())).collect())
+            }
         }
     }
 }
@@ -110,10 +112,13 @@ impl Question {
             Some(fact) => fact.find(context)?,
             None => self.right(context),
         };
-        let told = self.answer.as_ref().and_then(|fact| fact.evidence(context)).or(seen.and_then(CheckResult::shown));
+        let told = self
+            .answer
+            .as_ref()
+            .and_then(|fact| fact.evidence(context))
+            .or(seen.and_then(CheckResult::shown));
         // What else was done in the run may give what nobody can choose.
-        let is_odd =
-            matches!(&self.options, Options::These(these) if these.iter().all(|(one, _)| context.fill(one) != choice));
+        let is_odd = matches!(&self.options, Options::These(these) if these.iter().all(|(one, _)| context.fill(one) != choice));
         let choice = if is_odd && !self.is.is_empty() { self.right(context) } else { choice };
         let evidence = told.unwrap_or_else(|| Message::new("predicted.seen"));
         Some(Truth { choice, evidence, plain: when == When::Begun || self.asks_the_present() })
@@ -156,7 +161,9 @@ pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
         // Who answers before its time still predicts, though the work is done.
         let waits = question.after.is_some() && !context.answers.contains_key(&question.id);
         let when = if waits && when == When::Done { When::Acting } else { when };
-        let truth = question.truth(context, when).filter(|truth| old.is_none_or(|old| old.choice != truth.choice));
+        let truth = question
+            .truth(context, when)
+            .filter(|truth| old.is_none_or(|old| old.choice != truth.choice));
         if let Some(truth) = truth {
             let plain = truth.plain || old.is_some_and(|old| old.plain);
             truths.insert(question.id.clone(), Truth { plain, ..truth });

@@ -23,14 +23,23 @@ impl Evaluate for Shell {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let result = match context.shell(&self.run) {
             Ok(shelled) => {
-                let contains = self.contains.as_ref().is_none_or(|text| shelled.output.contains(&context.fill(text)));
-                let result = CheckResult::new("shell", shelled.status == self.status && contains, "ended");
+                let contains = self
+                    .contains
+                    .as_ref()
+                    .is_none_or(|text| shelled.output.contains(&context.fill(text)));
+                let result =
+                    CheckResult::new("shell", shelled.status == self.status && contains, "ended");
                 let shown: String = shelled.output.trim_end().chars().take(300).collect();
                 result.with("status", shelled.status).with("output", shown)
             }
-            Err(why) => CheckResult::new("shell", false, "unrun").with("output", &why).with("why", why),
+            Err(why) => {
+                CheckResult::new("shell", false, "unrun").with("output", &why).with("why", why)
+            }
         };
         let wanted = self.contains.as_ref().map_or(String::new(), |text| context.fill(text));
-        result.with("line", context.fill(&self.run)).with("wanted_status", self.status).with("wanted", wanted)
+        result
+            .with("line", context.fill(&self.run))
+            .with("wanted_status", self.status)
+            .with("wanted", wanted)
     }
 }

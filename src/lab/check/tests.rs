@@ -30,11 +30,19 @@ impl Scene {
             fake.tell(node, r#"{"process":{"started":{"role":"node","machine":"","pid":7}}}"#);
             fake.tell(node, r#"{"raft":{"booted":{"term":1,"voted_for":null,"applied":0,"log":[],"nodes":[]}}}"#);
         }
-        let mut scene =
-            Self { start: fake.world(), fake, questions: Vec::new(), answers: Vec::new(), truths: Truths::new() };
+        let mut scene = Self {
+            start: fake.world(),
+            fake,
+            questions: Vec::new(),
+            answers: Vec::new(),
+            truths: Truths::new(),
+        };
         scene.leads("n1", 2);
         for node in ["n1", "n2", "n3", "n4", "n5"] {
-            scene.fake.tell(node, r#"{"raft":{"appended":{"entries":[{"index":1,"term":2,"text":"SET x 5"}]}}}"#);
+            scene.fake.tell(
+                node,
+                r#"{"raft":{"appended":{"entries":[{"index":1,"term":2,"text":"SET x 5"}]}}}"#,
+            );
             scene.fake.tell(node, r#"{"raft":{"committed":{"index":1}}}"#);
             scene.fake.tell(node, r#"{"raft":{"applied":{"index":1}}}"#);
         }
@@ -48,7 +56,8 @@ impl Scene {
     }
 
     fn state(&self, node: &str, role: &str, term: u64, leader: Option<&str>) {
-        let state = json!({"term": term, "role": role, "voted_for": null, "leader": leader, "why": "test"});
+        let state =
+            json!({"term": term, "role": role, "voted_for": null, "leader": leader, "why": "test"});
         self.fake.tell(node, &json!({"raft": {"state": state}}).to_string());
     }
 
@@ -151,7 +160,10 @@ fn entries() {
     scene.fails("not_committed: {entry: SET x 5}", "not_committed.nowhere");
     scene.fails("not_committed: {entry: SET y 1}", "not_committed.nowhere");
     for node in ["n1", "n2"] {
-        scene.fake.tell(node, r#"{"raft":{"appended":{"entries":[{"index":2,"term":2,"text":"SET y 1"}]}}}"#);
+        scene.fake.tell(
+            node,
+            r#"{"raft":{"appended":{"entries":[{"index":2,"term":2,"text":"SET y 1"}]}}}"#,
+        );
     }
     scene.passes("not_committed: {entry: SET y 1, held_by: 2}");
     scene.fails("not_committed: {entry: SET y 1, held_by: 3}", "not_committed.saw");
@@ -167,7 +179,8 @@ fn entries() {
 fn logs() {
     let scene = Scene::new();
     let log = |entries: &[(u64, u64, &str)]| {
-        let entries: Vec<_> = entries.iter().map(|(i, t, x)| json!({"index": i, "term": t, "text": x})).collect();
+        let entries: Vec<_> =
+            entries.iter().map(|(i, t, x)| json!({"index": i, "term": t, "text": x})).collect();
         Ok(json!({ "entries": entries }))
     };
     for node in ["n1", "n2", "n3", "n4", "n5"] {
@@ -226,7 +239,8 @@ fn links_and_clock() {
     scene.passes("link: {from: leader, to: n2, is: clear}");
     scene.fails("link: {from: leader, to: n2, is: cut}", "link.saw");
     scene.fails("link: {from: leader, to: candidate, is: clear}", "link.saw");
-    let rule = |rule: &str| format!(r#"{{"link":{{"rule":{{"from":"n1","to":"n2","rule":{rule}}}}}}}"#);
+    let rule =
+        |rule: &str| format!(r#"{{"link":{{"rule":{{"from":"n1","to":"n2","rule":{rule}}}}}}}"#);
     for (is, words) in [("cut", r#"{"cut":true}"#), ("held", r#"{"held":true}"#)] {
         scene.fake.tell("keeper", &rule(words));
         scene.passes(&format!("link: {{from: leader, to: n2, is: {is}}}"));
@@ -254,7 +268,8 @@ fn predicted() {
         after: serde_yaml::from_str("{seen: [{raft: {state: {role: leader}}}]}").unwrap(),
         answer: None,
     }];
-    let come_out = |scene: &mut Scene| question::come_out(&scene.context(), When::Acting, &mut scene.truths);
+    let come_out =
+        |scene: &mut Scene| question::come_out(&scene.context(), When::Acting, &mut scene.truths);
     scene.fails("predicted: q", "predicted.unanswered");
     scene.answers = vec![("q".into(), "follower".into())];
     assert!(!come_out(&mut scene));
@@ -266,7 +281,8 @@ fn predicted() {
     scene.passes("predicted: q");
     // Who leads now has another answer once another leads.
     scene.questions[0].after = None;
-    (scene.questions[0].options, scene.questions[0].answer) = (Options::Nodes, Some(fact("{node: leader}")));
+    (scene.questions[0].options, scene.questions[0].answer) =
+        (Options::Nodes, Some(fact("{node: leader}")));
     scene.answers = vec![("q".into(), "n3".into())];
     scene.truths.clear();
     question::come_out(&scene.context(), When::Begun, &mut scene.truths);
@@ -290,8 +306,13 @@ fn a_question_waits_for_its_time() {
         after: serde_yaml::from_str(after).unwrap(),
         answer: None,
     };
-    let choice = |after: &str, when: When| question(after).truth(&scene.context(), when).map(|truth| truth.choice);
-    assert_eq!((choice("null", When::Acting), choice("null", When::Done)), (None, Some("3".into())));
+    let choice = |after: &str, when: When| {
+        question(after).truth(&scene.context(), when).map(|truth| truth.choice)
+    };
+    assert_eq!(
+        (choice("null", When::Acting), choice("null", When::Done)),
+        (None, Some("3".into()))
+    );
     assert_eq!(
         (choice("{leaders: {are: 0}}", When::Acting), choice("{leaders: {are: 0}}", When::Done)),
         (None, Some("3".into()))
@@ -301,8 +322,13 @@ fn a_question_waits_for_its_time() {
     for (answer, known) in [(None, false), (Some("3"), true)] {
         let mut truths = Truths::new();
         let questions = Arc::new(vec![question("{leaders: {are: 0}}")]);
-        let answers = answer.map(|answer| ("q".to_owned(), answer.to_owned())).into_iter().collect();
-        question::come_out(&Context { questions, answers, ..scene.context() }, When::Done, &mut truths);
+        let answers =
+            answer.map(|answer| ("q".to_owned(), answer.to_owned())).into_iter().collect();
+        question::come_out(
+            &Context { questions, answers, ..scene.context() },
+            When::Done,
+            &mut truths,
+        );
         assert_eq!(truths.contains_key("q"), known, "{answer:?}");
     }
     // What nobody can choose is no answer.
@@ -348,7 +374,10 @@ fn logic() {
     scene.passes("not: {clock: frozen}");
     let named: Check = serde_yaml::from_str("{clock: frozen, as: mine}").unwrap();
     let result = named.evaluate(&scene.context());
-    assert_eq!((result.hoped.key.as_str(), result.saw.key.as_str()), ("mine", "mine-saw|clock.running"));
+    assert_eq!(
+        (result.hoped.key.as_str(), result.saw.key.as_str()),
+        ("mine", "mine-saw|clock.running")
+    );
     assert!(matches!(named.kind, Kind::Clock(_)));
 }
 

@@ -31,13 +31,18 @@ impl Evaluate for Union {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let at = context.fill(&self.at);
         let (result, wanted) = match ask(context, &at, &["union"]) {
-            Err(why) => (CheckResult::new("union", false, "none").with("why", why), self.wanted(context, None)),
+            Err(why) => (
+                CheckResult::new("union", false, "none").with("why", why),
+                self.wanted(context, None),
+            ),
             Ok(listing) => {
-                let (live, options) = (live(&listing), listing["options"].as_str().unwrap_or_default().to_owned());
+                let (live, options) =
+                    (live(&listing), listing["options"].as_str().unwrap_or_default().to_owned());
                 let passed = self.fits(context, &live) && self.has_options(context, &options);
                 // What is as wanted is told whole.
                 let wanted = self.wanted(context, passed.then_some(&live));
-                let result = CheckResult::new("union", passed, "saw").with("live", live.join(" : "));
+                let result =
+                    CheckResult::new("union", passed, "saw").with("live", live.join(" : "));
                 (result.with("live_options", options), wanted)
             }
         };
@@ -57,16 +62,23 @@ impl Union {
 
     fn has_options(&self, context: &Context, live: &str) -> bool {
         // What stands behind a colon (`mfs:30`) matters only if it is asked for.
-        let is = |option: &str, wanted: &str| option == wanted || option.split(':').next() == Some(wanted);
-        self.options.iter().all(|wanted| live.split(',').any(|option| is(option, &context.fill(wanted))))
+        let is = |option: &str, wanted: &str| {
+            option == wanted || option.split(':').next() == Some(wanted)
+        };
+        self.options
+            .iter()
+            .all(|wanted| live.split(',').any(|option| is(option, &context.fill(wanted))))
     }
 
     /// What is wanted, as it would be written after `-o`; with all branches if they are there.
     fn wanted(&self, context: &Context, live: Option<&Vec<String>>) -> String {
-        let join = |list: &[String]| list.iter().map(|word| context.fill(word)).collect::<Vec<_>>().join(" : ");
+        let join = |list: &[String]| {
+            list.iter().map(|word| context.fill(word)).collect::<Vec<_>>().join(" : ")
+        };
         let lacks: Vec<_> = self.lacks.iter().map(|branch| format!("≠ {branch}")).collect();
         let branches = [self.branches.as_deref().unwrap_or_default(), &self.has, &lacks];
-        let parts = live.map_or(branches, |live| [live, &[], &[]]).into_iter().chain([&*self.options]);
+        let parts =
+            live.map_or(branches, |live| [live, &[], &[]]).into_iter().chain([&*self.options]);
         parts.filter(|part| !part.is_empty()).map(join).collect::<Vec<_>>().join(", ")
     }
 }
@@ -117,10 +129,17 @@ impl Evaluate for Served {
 }
 
 /// The branch that serves `path` in the union at `at`; `None` if the name does not exist there.
-pub(in crate::lab) fn server(context: &Context, at: &str, path: &str) -> Result<Option<String>, String> {
+pub(in crate::lab) fn server(
+    context: &Context,
+    at: &str,
+    path: &str,
+) -> Result<Option<String>, String> {
     Ok(ask(context, at, &["server", path])?.as_str().map(str::to_owned))
 }
 
 fn ask(context: &Context, at: &str, words: &[&str]) -> Result<Value, String> {
-    context.ask(Command::Ask(format!("mount:{at}"), words.iter().map(|word| (*word).to_owned()).collect()))
+    context.ask(Command::Ask(
+        format!("mount:{at}"),
+        words.iter().map(|word| (*word).to_owned()).collect(),
+    ))
 }

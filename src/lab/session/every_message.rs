@@ -23,7 +23,8 @@ fn world() -> Arc<Fake> {
             _ => ("follower", 3),
         };
         fake.tell(node, r#"{"process":{"started":{"role":"node","machine":"","pid":7}}}"#);
-        let state = format!(r#"{{"term":{term},"role":"{role}","voted_for":null,"leader":null,"why":""}}"#);
+        let state =
+            format!(r#"{{"term":{term},"role":"{role}","voted_for":null,"leader":null,"why":""}}"#);
         fake.tell(node, &format!(r#"{{"raft":{{"state":{state}}}}}"#));
     }
     fake
@@ -33,17 +34,26 @@ fn world() -> Arc<Fake> {
 fn view(lab: &Arc<Lab>, at: usize) -> View {
     let (fake, step) = (world(), &lab.steps[at]);
     let start = fake.world();
-    let context =
-        Context { vars: vars::pick(&lab.vars, &lab.id, 1), questions: step.predict.clone(), ..Context::begin(fake) };
+    let context = Context {
+        vars: vars::pick(&lab.vars, &lab.id, 1),
+        questions: step.predict.clone(),
+        ..Context::begin(fake)
+    };
     let folder = tempfile::tempdir().unwrap();
     let mut progress = Progress::open(folder.path(), &lab.id);
     for question in step.predict.iter() {
         progress.answer(&step.id, &question.id, question.right(&context), false);
     }
     progress.note(&step.id, |record| {
-        (record.state, record.hints, record.names) = (State::Passed, step.hints.len(), selector::names(&start));
-        let truth = |choice: String| Truth { choice, evidence: Message::new("predicted.seen"), plain: false };
-        record.truths = step.predict.iter().map(|q| (q.id.clone(), truth(q.right(&context)))).collect();
+        (record.state, record.hints, record.names) =
+            (State::Passed, step.hints.len(), selector::names(&start));
+        let truth = |choice: String| Truth {
+            choice,
+            evidence: Message::new("predicted.seen"),
+            plain: false,
+        };
+        record.truths =
+            step.predict.iter().map(|q| (q.id.clone(), truth(q.right(&context)))).collect();
     });
     let found = |check: &crate::lab::check::Check| Probe::Found(check.evaluate(&context));
     View {
@@ -58,16 +68,26 @@ fn spoken(view: &View, lang: Lang) -> Vec<String> {
     let mut all = vec![view.title(lang), view.goal(lang), view.debrief(lang).unwrap_or_default()];
     all.extend(view.hints(lang));
     all.extend(view.mistake(lang));
-    all.extend(view.commands(lang).into_iter().flat_map(|command| [format!("`{}`", command.line), command.about]));
-    all.extend(view.probes(lang).into_iter().flat_map(|probe| [probe.hoped, probe.saw, probe.look]));
+    all.extend(
+        view.commands(lang)
+            .into_iter()
+            .flat_map(|command| [format!("`{}`", command.line), command.about]),
+    );
+    all.extend(
+        view.probes(lang).into_iter().flat_map(|probe| [probe.hoped, probe.saw, probe.look]),
+    );
     for question in view.questions(lang) {
         all.push(question.ask);
         all.extend(question.choices.into_iter().map(|(_, text)| text));
-        let super::Outcome::AsSaid(out) = question.outcome else { panic!("{} is right", question.id) };
+        let super::Outcome::AsSaid(out) = question.outcome else {
+            panic!("{} is right", question.id)
+        };
         all.extend([out.truth, out.evidence, question.because]);
     }
     let step = view.step();
-    let seen = |message: Message| message.with("saw:who", "n1").with("saw:output", "/srv/a").with("output", "/srv/a");
+    let seen = |message: Message| {
+        message.with("saw:who", "n1").with("saw:output", "/srv/a").with("output", "/srv/a")
+    };
     let own = step.says.keys().map(|key| seen(Message::new(key)));
     all.extend(own.map(|message| view.say(&message, lang)));
     all
@@ -77,8 +97,10 @@ fn spoken(view: &View, lang: Lang) -> Vec<String> {
 /// and each `lab` command in a text is one, and is typed as a shell takes it.
 #[test]
 fn no_inner_name_reaches_a_person() {
-    let inner =
-        Regex::new(r"\{[a-z0-9:]+\}|(was|leader|follower|candidate|down|node):[a-z0-9]|`x`| pane|窗格|“").unwrap();
+    let inner = Regex::new(
+        r"\{[a-z0-9:]+\}|(was|leader|follower|candidate|down|node):[a-z0-9]|`x`| pane|窗格|“",
+    )
+    .unwrap();
     let code = Regex::new(r"[`;] ?lab ([^`;]+)").unwrap();
     let arrow = Regex::new("[a-z0-9]>[a-z0-9]").unwrap();
     let mut wrong = Vec::new();
@@ -88,13 +110,18 @@ fn no_inner_name_reaches_a_person() {
             for known in &view.step().mistakes {
                 let mistake = Some(Message::new(&known.say).with("saw:who", "n1"));
                 let made = View { mistake, ..view.clone() };
-                let [one, other] = Lang::ALL.map(|lang| made.next_command(lang).map(|next| next.line));
+                let [one, other] =
+                    Lang::ALL.map(|lang| made.next_command(lang).map(|next| next.line));
                 if one != other {
-                    wrong.push(format!("{}/{}: the languages advise {one:?} and {other:?}", lab.id, known.say));
+                    wrong.push(format!(
+                        "{}/{}: the languages advise {one:?} and {other:?}",
+                        lab.id, known.say
+                    ));
                 }
             }
-            for (lang, text) in
-                Lang::ALL.into_iter().flat_map(|lang| spoken(&view, lang).into_iter().map(move |t| (lang, t)))
+            for (lang, text) in Lang::ALL
+                .into_iter()
+                .flat_map(|lang| spoken(&view, lang).into_iter().map(move |t| (lang, t)))
             {
                 let at = format!("{}/{} {}", lab.id, view.step().id, lang.tag());
                 if let Some(found) = inner.find(&text) {

@@ -48,7 +48,11 @@ impl Session {
         changed: impl Fn() + Send + Sync + 'static,
     ) -> Self {
         let vars = vars::pick(&lab.vars, &lab.id, progress.seed);
-        let resumed = progress.record.at.as_ref().and_then(|at| lab.steps.iter().position(|step| step.id == *at));
+        let resumed = progress
+            .record
+            .at
+            .as_ref()
+            .and_then(|at| lab.steps.iter().position(|step| step.id == *at));
         let view = View {
             phase: Phase::Preparing,
             notice: progress.notice.clone(),
@@ -56,10 +60,14 @@ impl Session {
         };
         let cancelled = Arc::new(AtomicBool::new(false));
         let (orders, inbox) = channel();
-        let shared =
-            Arc::new(Shared { view: Mutex::new(Arc::new(view.clone())), cancelled, changed: Box::new(changed) });
+        let shared = Arc::new(Shared {
+            view: Mutex::new(Arc::new(view.clone())),
+            cancelled,
+            changed: Box::new(changed),
+        });
         let worker = Worker::new(view, stage, progress, shared.clone());
-        let thread = std::thread::Builder::new().name("lab".into()).spawn(move || worker.live(&inbox)).ok();
+        let thread =
+            std::thread::Builder::new().name("lab".into()).spawn(move || worker.live(&inbox)).ok();
         Self { orders: Some(orders), shared, thread }
     }
 

@@ -25,9 +25,13 @@ impl View {
     pub fn next_command(&self, lang: Lang) -> Option<CommandLine> {
         if self.is_lost(lang) {
             return None;
-        } else if let Some(line) = self.mistake(lang).as_deref().and_then(|said| self.advice(said)) {
+        } else if let Some(line) = self.mistake(lang).as_deref().and_then(|said| self.advice(said))
+        {
             let listed = self.commands(lang).into_iter().find(|one| one.line == line);
-            return Some(listed.unwrap_or_else(|| CommandLine { line: line.into(), ..CommandLine::default() }));
+            return Some(
+                listed
+                    .unwrap_or_else(|| CommandLine { line: line.into(), ..CommandLine::default() }),
+            );
         }
         let (mut commands, lines) = (self.commands(lang), &self.step().lines);
         let open = |i: &usize| !commands[*i].done && self.in_vain().all(|line| line != *i);
@@ -35,12 +39,15 @@ impl View {
         let missing = work.clone().find(|i| self.misses() && !lines[*i].looks);
         // Who did what comes later need not go back to look, but what is known to be missing is.
         let is_missing = |i: &usize| !self.holds && !lines[*i].looks && lines[*i].done.is_some();
-        let is_ahead =
-            |i: &usize| is_missing(i) || (*i..commands.len()).all(|later| lines[later].looks || !commands[later].done);
+        let is_ahead = |i: &usize| {
+            is_missing(i)
+                || (*i..commands.len()).all(|later| lines[later].looks || !commands[later].done)
+        };
         let next = missing.or_else(|| work.clone().find(is_ahead)).or_else(|| work.next())?;
         // Who did the rest from elsewhere need not go there for what can be reached from anywhere.
         let is_absolute = [" /", "=/"].iter().any(|path| commands[next].line.contains(path));
-        let is_needed = |way: &usize| open(way) && !(is_absolute && (*way + 1..next).any(|i| commands[i].done));
+        let is_needed =
+            |way: &usize| open(way) && !(is_absolute && (*way + 1..next).any(|i| commands[i].done));
         let way = (0..next).rev().find(|i| lines[*i].leads_to().is_some()).filter(is_needed);
         Some(commands.swap_remove(way.unwrap_or(next))).filter(|next| !next.waits)
     }
@@ -49,7 +56,8 @@ impl View {
     fn advice<'a>(&self, said: &'a str) -> Option<&'a str> {
         let (_, line) = said.trim_end().strip_suffix('`')?.rsplit_once('`')?;
         let failed = |i: usize| self.fill(&self.step().lines[i].line) == line;
-        (self.tried.iter().all(|tried| tried != line) && !self.in_vain().any(failed)).then_some(line)
+        (self.tried.iter().all(|tried| tried != line) && !self.in_vain().any(failed))
+            .then_some(line)
     }
 
     /// Whether what is offered does not help, or nothing is left to offer.
@@ -59,19 +67,26 @@ impl View {
 
     /// The commands that were typed twice in vain.
     fn in_vain(&self) -> impl Iterator<Item = usize> {
-        self.failed.iter().enumerate().filter(|(at, line)| self.failed[..*at].contains(line)).map(|(_, line)| *line)
+        self.failed
+            .iter()
+            .enumerate()
+            .filter(|(at, line)| self.failed[..*at].contains(line))
+            .map(|(_, line)| *line)
     }
 
     /// The message for the mistake that was recognized. Where it names no way that works, and neither does any command that is left, it
     /// ends with the one that always does.
     pub fn mistake(&self, lang: Lang) -> Option<String> {
         let said = self.mistake.as_ref().map(|message| self.say(message, lang));
-        if said.as_ref().is_some_and(|said| said.contains("`Esc u`") || self.advice(said).is_some()) {
+        if said.as_ref().is_some_and(|said| said.contains("`Esc u`") || self.advice(said).is_some())
+        {
             return said;
         }
         // Of the others nobody can tell whether they were needed.
         let lines = &self.step().lines;
-        let is_needed = |i: &usize| lines[*i].done.is_some() || lines.iter().rposition(|line| !line.looks) == Some(*i);
+        let is_needed = |i: &usize| {
+            lines[*i].done.is_some() || lines.iter().rposition(|line| !line.looks) == Some(*i)
+        };
         let is_lost = match said {
             Some(_) => self.misses() || !self.holds && !self.tried.is_empty(),
             None => self.misses() && !self.may_come(),
@@ -90,13 +105,19 @@ impl View {
     /// The commands that are left of those that bring something about.
     pub(super) fn left(&self) -> impl Iterator<Item = usize> {
         let is_done = |i: usize| self.kept().is_some_and(|kept| kept.typed.contains(&i));
-        let work = self.step().lines.iter().enumerate().filter(|(_, one)| !one.looks && one.leads_to().is_none());
+        let work = self
+            .step()
+            .lines
+            .iter()
+            .enumerate()
+            .filter(|(_, one)| !one.looks && one.leads_to().is_none());
         work.map(|(i, _)| i).filter(move |i| !is_done(*i))
     }
 
     /// Whether something was typed, and of what is left nothing has its turn.
     fn is_at_its_end(&self) -> bool {
-        self.kept().is_some_and(|kept| !kept.typed.is_empty()) && self.left().all(|i| self.due.get(i) == Some(&false))
+        self.kept().is_some_and(|kept| !kept.typed.is_empty())
+            && self.left().all(|i| self.due.get(i) == Some(&false))
     }
 
     /// Whether what is missing may come by itself: Raft's clocks are slow.

@@ -71,7 +71,8 @@ impl Play {
     fn of(lab: &str, texts: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         std::fs::create_dir(folder.path().join("lab")).unwrap();
-        for (name, text) in [("lab.yaml", lab), ("en.yaml", texts), ("zh-CN.yaml", "{title: 实验}")] {
+        for (name, text) in [("lab.yaml", lab), ("en.yaml", texts), ("zh-CN.yaml", "{title: 实验}")]
+        {
             std::fs::write(folder.path().join("lab").join(name), text).unwrap();
         }
         let fake = Arc::new(Fake::new());
@@ -85,7 +86,10 @@ impl Play {
         let lab = Course::from_folder(folder.path()).unwrap().labs.remove(0);
         let (told, news) = channel();
         let progress = Progress::open(&folder.path().join("state"), "lab");
-        (Session::open(lab, fake.clone(), progress, move || told.send(()).unwrap_or_default()), news)
+        (
+            Session::open(lab, fake.clone(), progress, move || told.send(()).unwrap_or_default()),
+            news,
+        )
     }
 
     /// Waits until the view is so.
@@ -103,7 +107,9 @@ impl Play {
     }
 
     fn asks(&self, text: &str) {
-        let asked = format!(r#"{{"raft":{{"asked":{{"request":"c1:1","text":"{text}","forwarded_to":null}}}}}}"#);
+        let asked = format!(
+            r#"{{"raft":{{"asked":{{"request":"c1:1","text":"{text}","forwarded_to":null}}}}}}"#
+        );
         self.fake.tell("n1", &asked);
     }
 
@@ -116,7 +122,9 @@ impl Play {
         let attempts = |view: &View| view.record.steps.get("one").map_or(0, |r| r.attempts);
         let before = attempts(&self.session.view());
         self.session.check();
-        self.until("checked", |view| attempts(view) > before && matches!(view.phase, Phase::Acting | Phase::Passed))
+        self.until("checked", |view| {
+            attempts(view) > before && matches!(view.phase, Phase::Acting | Phase::Passed)
+        })
     }
 }
 
@@ -125,20 +133,34 @@ impl Play {
 fn a_step_is_failed_and_passed() {
     let play = Play::open();
     let view = play.until("acting", |view| view.phase == Phase::Acting);
-    assert_eq!(play.fake.commands(), ["speed 0.5", "status"], "the setup ran, and the disks were read");
-    assert_eq!(view.goal(Lang::ZhCn), "ask tea of n1", "holes are filled, a missing language falls back");
+    assert_eq!(
+        play.fake.commands(),
+        ["speed 0.5", "status"],
+        "the setup ran, and the disks were read"
+    );
+    assert_eq!(
+        view.goal(Lang::ZhCn),
+        "ask tea of n1",
+        "holes are filled, a missing language falls back"
+    );
     play.asks("GET tea");
     let view = play.check();
     assert_eq!(view.mistake(Lang::En).as_deref(), Some("you only read tea"));
     let early = view.probes(Lang::En);
-    assert!(early.len() == 1 && early[0].look.contains("lab kill n1"), "the answers are not given away: {early:?}");
+    assert!(
+        early.len() == 1 && early[0].look.contains("lab kill n1"),
+        "the answers are not given away: {early:?}"
+    );
     play.asks("SET tea 1");
     play.ends();
     assert_eq!(play.check().phase, Phase::Acting, "the questions are not answered yet");
     play.session.answer("later", "yes");
     play.session.answer("who", "n2");
     let view = play.check();
-    assert_eq!((view.probes(Lang::En)[1].hoped.as_str(), view.probes(Lang::En)[1].passed), ("who?", Some(false)));
+    assert_eq!(
+        (view.probes(Lang::En)[1].hoped.as_str(), view.probes(Lang::En)[1].passed),
+        ("who?", Some(false))
+    );
     play.session.answer("who", "n1");
     play.fake.answers("status", Ok(serde_json::json!({"seq": play.fake.world().seq + 1})));
     let view = play.check();
@@ -152,7 +174,10 @@ fn a_step_is_failed_and_passed() {
     }
     play.session.next();
     let view = play.until("the next step", |view| view.at == 1).page(0);
-    assert_eq!((view.goal(Lang::En).as_str(), view.debrief(Lang::En).as_deref()), ("ask tea of n1", Some("done")));
+    assert_eq!(
+        (view.goal(Lang::En).as_str(), view.debrief(Lang::En).as_deref()),
+        ("ask tea of n1", Some("done"))
+    );
     assert_eq!(view.probes(Lang::En)[0].passed, Some(true), "what was found can be read again");
     assert!(sealed_log::text(&play.folder.path().join("state")).unwrap().contains("tardy"));
     play.session.reset_lab();
@@ -169,21 +194,29 @@ fn a_prediction_is_judged_by_what_happened_after_it() {
     let outcome = |view: &View| view.questions(Lang::En)[1].outcome.clone();
     assert_eq!(outcome(&play.session.view()), Outcome::Open);
     play.session.answer("later", "no");
-    play.until("answered", |view| matches!(outcome(view), Outcome::NotYet(next) if next.contains("lab kill n1")));
+    play.until(
+        "answered",
+        |view| matches!(outcome(view), Outcome::NotYet(next) if next.contains("lab kill n1")),
+    );
     assert!(matches!(outcome(&play.check()), Outcome::NotYet(_)), "a check is no event");
     play.ends();
     play.until("out", |view| matches!(outcome(view), Outcome::Otherwise(out) if out.truth == "yes" && !out.looked_up));
     let against = |view: &View, question: usize| view.questions(Lang::En)[question].against.clone();
     assert_eq!(against(&play.session.view(), 1), "look");
     play.session.answer("later", "yes");
-    let view = play.until("right", |view| matches!(outcome(view), Outcome::AsSaid(out) if out.looked_up));
+    let view =
+        play.until("right", |view| matches!(outcome(view), Outcome::AsSaid(out) if out.looked_up));
     assert_eq!(view.questions(Lang::En)[1].missed, ["no"], "what was said first stays");
     let plain = |view: &View| view.questions(Lang::En)[0].outcome.clone();
     // Who leads is as it is when one answers.
     play.fake.tell("n1", r#"{"process":{"ended":{"how":"killed"}}}"#);
-    play.fake.tell("n2", r#"{"raft":{"state":{"term":2,"role":"leader","voted_for":null,"leader":"n2","why":""}}}"#);
+    play.fake.tell(
+        "n2",
+        r#"{"raft":{"state":{"term":2,"role":"leader","voted_for":null,"leader":"n2","why":""}}}"#,
+    );
     play.session.answer("who", "n1");
-    let view = play.until("dead", |view| matches!(plain(view), Outcome::Otherwise(out) if out.truth == "n2"));
+    let view = play
+        .until("dead", |view| matches!(plain(view), Outcome::Otherwise(out) if out.truth == "n2"));
     assert_eq!(against(&view, 0), "it is", "with one choice left nothing is given away");
     play.session.answer("who", "n3");
     play.until("both", |view| view.questions(Lang::En)[0].missed == ["n1", "n3"]);
@@ -196,14 +229,21 @@ fn a_prediction_is_judged_by_what_happened_after_it() {
 fn commands_are_ticked_off() {
     let play = Play::open();
     let view = play.until("acting", |view| view.phase == Phase::Acting);
-    let lines: Vec<_> = view.commands(Lang::En).into_iter().map(|c| (c.line, c.about, c.done)).collect();
+    let lines: Vec<_> =
+        view.commands(Lang::En).into_iter().map(|c| (c.line, c.about, c.done)).collect();
     assert_eq!(lines[1], ("lab start n1".into(), "start it".into(), false));
     // That is another command.
-    play.fake.tell("shell", r#"{"typed":{"line":"lab start n1 n2","folder":"/","status":0,"output":""}}"#);
+    play.fake.tell(
+        "shell",
+        r#"{"typed":{"line":"lab start n1 n2","folder":"/","status":0,"output":""}}"#,
+    );
     play.fake.tell("keeper", r#"{"command":{"text":"kill n1","by":"screen"}}"#);
     let view = play.until("done", |view| view.commands(Lang::En)[0].done);
     assert_eq!(view.next_command(Lang::En).map(|next| next.line).as_deref(), Some("lab start n1"));
-    play.fake.tell("shell", r#"{"typed":{"line":"lab  start n1 ","folder":"/","status":0,"output":""}}"#);
+    play.fake.tell(
+        "shell",
+        r#"{"typed":{"line":"lab  start n1 ","folder":"/","status":0,"output":""}}"#,
+    );
     play.until("typed", |view| view.commands(Lang::En)[1].done);
 }
 
@@ -211,8 +251,7 @@ fn commands_are_ticked_off() {
 /// way; what is gone again is. Who only looks can do so in the end.
 #[test]
 fn what_is_missing_is_offered() {
-    let lines =
-        "['cd /srv', {look: ls /srv/a}, {type: lab freeze, done: {clock: frozen}}, 'lab client n1 SET {key} 1']";
+    let lines = "['cd /srv', {look: ls /srv/a}, {type: lab freeze, done: {clock: frozen}}, 'lab client n1 SET {key} 1']";
     let lab = LAB.replace("[lab kill n1, 'lab start {leader}']", lines);
     let play = Play::of(&lab, &TEXTS.replace("[end it, start it]", "[a, b, c, d]"));
     let offers = |line: &str| {
@@ -220,26 +259,35 @@ fn what_is_missing_is_offered() {
     };
     let clock = |frozen: bool| play.fake.happen("keeper", What::Clock { speed: 1.0, frozen });
     offers("cd /srv");
-    play.fake.tell("shell", r#"{"typed":{"line":"pushd /srv","folder":"/srv","status":0,"output":""}}"#);
+    play.fake
+        .tell("shell", r#"{"typed":{"line":"pushd /srv","folder":"/srv","status":0,"output":""}}"#);
     offers("ls /srv/a");
     play.check();
     offers("lab freeze");
     // Who did it twice and brought nothing about is told why, unasked.
     play.asks("GET tea");
     for _ in 0..2 {
-        play.fake.tell("shell", r#"{"typed":{"line":"lab freeze","folder":"/srv","status":0,"output":""}}"#);
+        play.fake.tell(
+            "shell",
+            r#"{"typed":{"line":"lab freeze","folder":"/srv","status":0,"output":""}}"#,
+        );
     }
-    play.until("told", |view| view.mistake(Lang::En).is_some_and(|told| told.starts_with("you only read tea")));
+    play.until("told", |view| {
+        view.mistake(Lang::En).is_some_and(|told| told.starts_with("you only read tea"))
+    });
     clock(true);
     play.until("frozen", |view| view.commands(Lang::En)[2].done);
     offers("lab client n1 SET tea 1");
     // Who did it all, and not well, is told what is missing, and not the way to where one looks.
     for (line, folder) in [("lab client n1 SET tea 1", "/srv"), ("cd /", "/")] {
-        let typed = format!(r#"{{"typed":{{"line":"{line}","folder":"{folder}","status":0,"output":""}}}}"#);
+        let typed = format!(
+            r#"{{"typed":{{"line":"{line}","folder":"{folder}","status":0,"output":""}}}}"#
+        );
         play.fake.tell("shell", &typed);
     }
     assert_eq!(play.check().probes(Lang::En)[0].hoped, "somebody asked");
-    play.fake.tell("shell", r#"{"typed":{"line":"cd /srv","folder":"/srv","status":0,"output":""}}"#);
+    play.fake
+        .tell("shell", r#"{"typed":{"line":"cd /srv","folder":"/srv","status":0,"output":""}}"#);
     clock(false);
     offers("lab freeze");
     play.asks("SET tea 1");
@@ -249,7 +297,10 @@ fn what_is_missing_is_offered() {
     clock(false);
     play.until("thawed", |view| !view.commands(Lang::En)[2].done);
     clock(true);
-    play.fake.tell("shell", r#"{"typed":{"line":"lab freeze; ls a","folder":"/srv","status":0,"output":"a"}}"#);
+    play.fake.tell(
+        "shell",
+        r#"{"typed":{"line":"lab freeze; ls a","folder":"/srv","status":0,"output":"a"}}"#,
+    );
     play.until("seen", |view| view.commands(Lang::En).iter().all(|command| command.done));
 }
 
@@ -286,7 +337,8 @@ fn a_part_is_of_who_plays_it() {
     let kill = "{type: 'lab kill {follower}', done: {node: {who: down, is: down}}}";
     let play = Play::of(&LAB.replace("lab kill n1", kill), TEXTS);
     let is = |who: &str, role: &str, term: u64| {
-        let state = format!(r#""term":{term},"role":"{role}","voted_for":null,"leader":null,"why":"""#);
+        let state =
+            format!(r#""term":{term},"role":"{role}","voted_for":null,"leader":null,"why":"""#);
         play.fake.tell(who, &format!(r#"{{"raft":{{"state":{{{state}}}}}}}"#));
     };
     let offers = |line: &str| {
@@ -318,13 +370,18 @@ fn a_part_is_of_who_plays_it() {
 /// That a node is gone which the commands name is told at once.
 #[test]
 fn what_is_gone_is_told() {
-    let play = Play::of(&LAB.replace("lab kill n1, 'lab start {leader}'", "lab client n1 PING, lab thaw"), TEXTS);
+    let play = Play::of(
+        &LAB.replace("lab kill n1, 'lab start {leader}'", "lab client n1 PING, lab thaw"),
+        TEXTS,
+    );
     play.until("acting", |view| view.phase == Phase::Acting);
     play.fake.tell("n1", r#"{"process":{"started":{"role":"node","machine":"n1","pid":7}}}"#);
     play.session.reset_step();
     play.until("anew", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
     play.fake.tell("n1", r#"{"process":{"ended":{"how":"killed"}}}"#);
-    play.until("told", |view| view.mistake(Lang::En).is_some_and(|told| told.starts_with("n1 ran")));
+    play.until("told", |view| {
+        view.mistake(Lang::En).is_some_and(|told| told.starts_with("n1 ran"))
+    });
 }
 
 /// What has ended is told with the way to bring it back: a brick by its server. Who left out the last word is told, too.
@@ -339,7 +396,9 @@ fn what_ended_has_a_way_back() {
     }
     let none = "00000000-0000-0000-0000-000000000000";
     let brick = format!(r#"{{"host":"server2","path":"/gv0","peer":"{none}","slot":0}}"#);
-    let volume = format!(r#""name":"gv0","id":"{none}","status":"started","replica":1,"bricks":[{brick}],"version":1"#);
+    let volume = format!(
+        r#""name":"gv0","id":"{none}","status":"started","replica":1,"bricks":[{brick}],"version":1"#
+    );
     play.fake.tell("server1/glusterd", &format!(r#"{{"volume":{{"volume":{{{volume}}}}}}}"#));
     let mounted = r#"{"started":{"role":"client","machine":"server1","pid":8}}"#;
     happens("mount:/m", mounted);
@@ -349,13 +408,18 @@ fn what_ended_has_a_way_back() {
     );
     play.session.reset_step();
     play.until("anew", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
-    let tells =
-        |end: &str| drop(play.until(end, |view| view.mistake(Lang::En).is_some_and(|told| told.ends_with(end))));
-    let typed = r#"{"typed":{"line":"gluster volume start gv0","folder":"/","status":1,"output":""}}"#;
+    let tells = |end: &str| {
+        drop(play.until(end, |view| view.mistake(Lang::En).is_some_and(|told| told.ends_with(end))))
+    };
+    let typed =
+        r#"{"typed":{"line":"gluster volume start gv0","folder":"/","status":1,"output":""}}"#;
     play.fake.tell("shell", typed);
     tells("this step has `gluster volume start gv0 force` there.");
     let mounts = |volume: &str| {
-        play.fake.tell("keeper", &format!(r#"{{"disk":{{"mounts":{{"volumes":[["/m","{volume}"]]}}}}}}"#));
+        play.fake.tell(
+            "keeper",
+            &format!(r#"{{"disk":{{"mounts":{{"volumes":[["/m","{volume}"]]}}}}}}"#),
+        );
     };
     mounts("");
     play.fake.tell("shell", typed);
@@ -372,9 +436,14 @@ fn what_ended_has_a_way_back() {
     happens("mount:/m", r#""paused""#);
     tells("`lab resume mount:/m`");
     play.session.reset_step();
-    play.until("anew", |_| play.fake.commands()[4..].starts_with(&["resume mount:/m".into(), "speed 0.5".into()]));
+    play.until("anew", |_| {
+        play.fake.commands()[4..].starts_with(&["resume mount:/m".into(), "speed 0.5".into()])
+    });
     play.until("set", |view| view.phase == Phase::Acting);
-    play.fake.tell("keeper", r#"{"disk":{"brick":{"brick":"server2:/gv0","files":{"list":[],"whole":true}}}}"#);
+    play.fake.tell(
+        "keeper",
+        r#"{"disk":{"brick":{"brick":"server2:/gv0","files":{"list":[],"whole":true}}}}"#,
+    );
     play.until("removed", |view| {
         view.mistake(Lang::En).is_some_and(|told| told.starts_with("server2:/gv0 was removed"))
     });
@@ -392,19 +461,31 @@ fn who_strays_is_told_at_once() {
         });
     };
     play.until("acting", |view| view.phase == Phase::Acting);
-    play.fake.tell("shell", r#"{"typed":{"line":"lab hold n2 n1","folder":"/","status":0,"output":""}}"#);
+    play.fake.tell(
+        "shell",
+        r#"{"typed":{"line":"lab hold n2 n1","folder":"/","status":0,"output":""}}"#,
+    );
     tells("You typed `n2 n1`");
     play.fake.tell("keeper", r#"{"link":{"rule":{"from":"n1","to":"n2","rule":{"held":true}}}}"#);
     tells("");
     for (cut, told) in [(true, "A link is cut"), (false, "")] {
-        play.fake.tell("keeper", &format!(r#"{{"link":{{"rule":{{"from":"n1","to":"n3","rule":{{"cut":{cut}}}}}}}}}"#));
-        play.fake.tell("shell", r#"{"typed":{"line":"lab heal n1 n3","folder":"/","status":0,"output":""}}"#);
+        play.fake.tell(
+            "keeper",
+            &format!(r#"{{"link":{{"rule":{{"from":"n1","to":"n3","rule":{{"cut":{cut}}}}}}}}}"#),
+        );
+        play.fake.tell(
+            "shell",
+            r#"{"typed":{"line":"lab heal n1 n3","folder":"/","status":0,"output":""}}"#,
+        );
         tells(told);
     }
     play.fake.happen("keeper", What::Clock { speed: 1.0, frozen: true });
     tells("You froze time");
     for _ in 0..2 {
-        play.fake.tell("shell", r#"{"typed":{"line":"lab start n1","folder":"/","status":1,"output":""}}"#);
+        play.fake.tell(
+            "shell",
+            r#"{"typed":{"line":"lab start n1","folder":"/","status":1,"output":""}}"#,
+        );
     }
     play.fake.happen("keeper", What::Clock { speed: 1.0, frozen: false });
     play.fake.tell("shell", r#"{"typed":{"line":"lab thaw","folder":"/","status":0,"output":""}}"#);
@@ -418,11 +499,16 @@ fn what_is_offered_goes_in_no_circle() {
     let (kill, start) = ("lab kill n1", "lab start n1");
     let look = "ls /srv/a";
     let lab = LAB.replace("'lab start {leader}']", "'lab start {leader}', {look: ls /srv/a}]");
-    let texts = TEXTS.replace("'you only read {key}'", "'No: `lab thaw`'").replace("start it]", "start it, look]");
+    let texts = TEXTS
+        .replace("'you only read {key}'", "'No: `lab thaw`'")
+        .replace("start it]", "start it, look]");
     let play = Play::of(&lab, &texts);
     play.until("acting", |view| view.phase == Phase::Acting);
     play.asks("GET tea");
-    assert_eq!(play.check().next_command(Lang::En).map(|next| next.line).as_deref(), Some("lab thaw"));
+    assert_eq!(
+        play.check().next_command(Lang::En).map(|next| next.line).as_deref(),
+        Some("lab thaw")
+    );
     for (line, status, then) in [
         ("lab thaw", 0, kill),
         (start, 1, kill),
@@ -433,17 +519,24 @@ fn what_is_offered_goes_in_no_circle() {
         (kill, 0, start),
         (start, 0, ""),
     ] {
-        let typed = format!(r#"{{"typed":{{"line":"{line}","folder":"/","status":{status},"output":""}}}}"#);
+        let typed = format!(
+            r#"{{"typed":{{"line":"{line}","folder":"/","status":{status},"output":""}}}}"#
+        );
         play.fake.tell("shell", &typed);
         let next = |view: &View| view.next_command(Lang::En).map_or("".into(), |next| next.line);
         play.until(line, |view| next(view) == then && view.is_lost(Lang::En) == then.is_empty());
-        assert!(!then.is_empty() || play.check().is_lost(Lang::En), "a check takes the way out away");
+        assert!(
+            !then.is_empty() || play.check().is_lost(Lang::En),
+            "a check takes the way out away"
+        );
     }
     play.fake.tell("mount:/m", r#"{"process":{"started":{"role":"mount","machine":"","pid":7}}}"#);
     play.session.reset_step();
     play.until("anew", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
     play.fake.tell("mount:/m", r#"{"process":{"ended":{"how":"killed"}}}"#);
-    play.until("told", |view| view.mistake(Lang::En).is_some_and(|told| told.starts_with("/m was mounted")));
+    play.until("told", |view| {
+        view.mistake(Lang::En).is_some_and(|told| told.starts_with("/m was mounted"))
+    });
 }
 
 /// Only from a step that is done does one go on; hints open one by one.
@@ -471,7 +564,10 @@ fn a_shown_step_gives_no_points() {
     play.until("showing", |view| view.phase == Phase::Showing);
     play.asks("SET tea 1");
     for line in ["lab kill n1", "lab start n1"] {
-        play.fake.tell("shell", &format!(r#"{{"typed":{{"line":"{line}","folder":"/","status":0,"output":""}}}}"#));
+        play.fake.tell(
+            "shell",
+            &format!(r#"{{"typed":{{"line":"{line}","folder":"/","status":0,"output":""}}}}"#),
+        );
     }
     let view = play.until("shown", |view| view.phase == Phase::Passed);
     assert_eq!(view.state(0), State::Shown);
@@ -487,9 +583,16 @@ fn a_reset_begins_the_step_anew() {
     play.session.answer("who", "n1");
     play.session.reset_step();
     play.until("reset", |view| {
-        let forgotten = view.record.steps.get("one").is_some_and(|r| r.answers.is_empty() && r.state == State::Begun);
+        let forgotten = view
+            .record
+            .steps
+            .get("one")
+            .is_some_and(|r| r.answers.is_empty() && r.state == State::Begun);
         forgotten && view.phase == Phase::Acting && play.fake.commands().len() == 2
     });
     let view = play.check();
-    assert!(matches!(&view.probes[0], Probe::Found(finding) if !finding.passed), "what was seen before does not count");
+    assert!(
+        matches!(&view.probes[0], Probe::Found(finding) if !finding.passed),
+        "what was seen before does not count"
+    );
 }

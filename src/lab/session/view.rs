@@ -210,7 +210,11 @@ impl View {
 
     /// How far a step is.
     pub fn state(&self, step: usize) -> State {
-        self.lab.steps.get(step).and_then(|s| self.record.steps.get(&s.id)).map_or(State::New, |r| r.state)
+        self.lab
+            .steps
+            .get(step)
+            .and_then(|s| self.record.steps.get(&s.id))
+            .map_or(State::New, |r| r.state)
     }
 
     /// Whether one may go on from a step: it is done, or was passed before it was begun anew.
@@ -236,7 +240,8 @@ impl View {
         }
         let typed = self.kept().map(|r| r.typed.clone()).unwrap_or_default();
         let is_shown = self.state(self.at).is_shown();
-        let lines = self.step().lines.iter().enumerate().filter(|(_, one)| is_shown || !one.exercise);
+        let lines =
+            self.step().lines.iter().enumerate().filter(|(_, one)| is_shown || !one.exercise);
         let line = |(i, to_type): (usize, &super::super::typing::ToType)| CommandLine {
             line: self.fill(&to_type.line),
             about: self.fill(to_type.about.get(lang)),
@@ -260,7 +265,11 @@ impl View {
     /// Whether a check of such a kind failed.
     fn fails(&self, such: fn(&Kind) -> bool) -> bool {
         let failed = |probe: &Probe| matches!(probe, Probe::Found(result) if !result.passed);
-        self.step().checks.iter().zip(&self.probes).any(|(check, probe)| such(&check.kind) && failed(probe))
+        self.step()
+            .checks
+            .iter()
+            .zip(&self.probes)
+            .any(|(check, probe)| such(&check.kind) && failed(probe))
     }
 
     /// The hints opened so far, in Markdown.
@@ -289,7 +298,8 @@ impl View {
     /// that has not come out; as long as there is something to do and it goes well, only that is told.
     pub fn probes(&self, lang: Lang) -> Vec<ProbeLine> {
         let truths = self.kept().map(|kept| &kept.truths);
-        let open = |question: &Question| truths.is_none_or(|truths| !truths.contains_key(&question.id));
+        let open =
+            |question: &Question| truths.is_none_or(|truths| !truths.contains_key(&question.id));
         if self.fails(|kind| !matches!(kind, Kind::Predicted(_)))
             && self.failed.is_empty()
             && self.step().predict.iter().any(open)
@@ -304,7 +314,8 @@ impl View {
             Probe::Found(f) => ProbeLine {
                 passed: Some(f.passed),
                 looking: false,
-                hoped: asked(check).map_or_else(|| self.say(&f.hoped, lang), |q| self.fill(q.ask.get(lang))),
+                hoped: asked(check)
+                    .map_or_else(|| self.say(&f.hoped, lang), |q| self.fill(q.ask.get(lang))),
                 saw: self.say(&f.saw, lang),
                 look: self.say(&f.look, lang),
             },
@@ -320,18 +331,24 @@ impl View {
         }
         let nodes = (1..).map_while(|i| self.machine(&format!("node:{i}"))).collect::<Vec<_>>();
         let line = |q: &Question| {
-            let choices = q.choices(&nodes, lang).into_iter().map(|(c, text)| (self.fill(&c), self.fill(&text)));
+            let choices = q
+                .choices(&nodes, lang)
+                .into_iter()
+                .map(|(c, text)| (self.fill(&c), self.fill(&text)));
             let choices: Vec<_> = choices.collect();
             let answer = self.kept().and_then(|r| r.answers.get(&q.id));
             let said = answer.into_iter().flat_map(|a| a.before.iter().chain([&a.choice]));
             let truth = self.truth(&q.id).map(|truth| &truth.choice);
-            let is_missed = |said: &&String| !said.is_empty() && truth.is_some_and(|it| it != *said);
+            let is_missed =
+                |said: &&String| !said.is_empty() && truth.is_some_and(|it| it != *said);
             let missed: Vec<_> = said.filter(is_missed).cloned().collect();
             // Where one choice is left, nothing is given away.
-            let is_plain = choices.iter().filter(|(choice, _)| !missed.contains(choice)).count() < 2;
+            let is_plain =
+                choices.iter().filter(|(choice, _)| !missed.contains(choice)).count() < 2;
             // What else was done in the run may give another answer, which has other reasons.
-            let is_usual =
-                q.options == Options::Nodes || q.is.is_empty() || truth.is_none_or(|it| *it == self.fill(&q.is));
+            let is_usual = q.options == Options::Nodes
+                || q.is.is_empty()
+                || truth.is_none_or(|it| *it == self.fill(&q.is));
             let because = if is_usual { self.fill(q.because.get(lang)) } else { String::new() };
             QuestionLine {
                 id: q.id.clone(),
@@ -361,7 +378,10 @@ impl View {
             let to_do = || self.say(&self.to_do(lang).unwrap_or_else(then), lang);
             return Outcome::NotYet(self.mistake.as_ref().map_or_else(to_do, |_| String::new()));
         };
-        let text = choices.iter().find(|(choice, _)| *choice == truth.choice).map(|(_, text)| text.clone());
+        let text = choices
+            .iter()
+            .find(|(choice, _)| *choice == truth.choice)
+            .map(|(_, text)| text.clone());
         let out = Out {
             truth: text.unwrap_or_else(|| truth.choice.clone()),
             evidence: self.say(&truth.evidence, lang),
@@ -378,7 +398,10 @@ impl View {
         if let Some(next) = self.next_command(lang) {
             return Some(Message::new("predicted.type").with("line", next.line));
         }
-        let later = self.commands(lang).into_iter().find(|command| !command.done && command.waits && !self.holds)?;
+        let later = self
+            .commands(lang)
+            .into_iter()
+            .find(|command| !command.done && command.waits && !self.holds)?;
         Some(Message::new("predicted.wait").with("about", later.about))
     }
 
@@ -412,8 +435,12 @@ pub(super) fn returned(world: &World) -> Message {
         true if world.raft.nodes.is_empty() => Message::new("returned.whole"),
         true => Message::new("returned.nodes"),
         false => {
-            let lost: Vec<_> = world.lost.iter().map(|(name, why)| format!("{name} ({why})")).collect();
-            Message { key: "returned.lost".into(), args: [("lost".to_owned(), lost.join(", "))].into() }
+            let lost: Vec<_> =
+                world.lost.iter().map(|(name, why)| format!("{name} ({why})")).collect();
+            Message {
+                key: "returned.lost".into(),
+                args: [("lost".to_owned(), lost.join(", "))].into(),
+            }
         }
     }
 }

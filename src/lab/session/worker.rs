@@ -79,7 +79,8 @@ impl Worker {
         } else if !self.go_on() {
             let kept = self.progress.step(&self.id());
             self.begin(true);
-            let again = if self.view.lab.stage.nodes > 0 { "returned.again" } else { "returned.redone" };
+            let again =
+                if self.view.lab.stage.nodes > 0 { "returned.again" } else { "returned.redone" };
             let returned = match kept.state {
                 State::New => None,
                 State::Begun if self.redo(kept.typed) => Some(Message::new(again)),
@@ -99,7 +100,8 @@ impl Worker {
                     self.hear();
                     let begun = Instant::now();
                     // Where no volume heals itself, nothing comes later.
-                    let heals = self.view.lab.stage.nodes > 0 || !self.stage.world().volume.volumes.is_empty();
+                    let heals = self.view.lab.stage.nodes > 0
+                        || !self.stage.world().volume.volumes.is_empty();
                     let due = if self.stirred || !heals { next } else { next + LULL };
                     if !self.stirred && begun >= due && self.view.waits() && !self.view.misses() {
                         self.view.probes.fill(Probe::Looking);
@@ -112,7 +114,8 @@ impl Worker {
                             self.show_on();
                         }
                         let rest = REST.max(20 * begun.elapsed());
-                        next = Instant::now() + if self.view.doubt.is_some() { DOUBT } else { rest };
+                        next =
+                            Instant::now() + if self.view.doubt.is_some() { DOUBT } else { rest };
                     }
                 }
                 Err(RecvTimeoutError::Disconnected) => return,
@@ -163,7 +166,8 @@ impl Worker {
     fn publish(&mut self) {
         self.view.record = self.progress.record.clone();
         self.view.notice.clone_from(&self.progress.notice);
-        *self.shared.view.lock().unwrap_or_else(PoisonError::into_inner) = Arc::new(self.view.clone());
+        *self.shared.view.lock().unwrap_or_else(PoisonError::into_inner) =
+            Arc::new(self.view.clone());
         (self.shared.changed)();
     }
 
@@ -178,7 +182,11 @@ impl Worker {
     /// Notes whether the next step finds all that it needs. The system is asked only when this one is passed. Whether that is news.
     fn look_ahead(&mut self, context: &Context, asks: bool) -> bool {
         let is_so = |check: &Check| {
-            if asks || check.only_watches() { check.evaluate(context).passed } else { self.view.goes_on }
+            if asks || check.only_watches() {
+                check.evaluate(context).passed
+            } else {
+                self.view.goes_on
+            }
         };
         let next = self.view.lab.steps.get(self.view.at + 1).filter(|next| !next.ready.is_empty());
         let goes_on = next.is_some_and(|next| next.ready.iter().all(is_so));
@@ -213,7 +221,8 @@ impl Worker {
         let before = std::mem::replace(&mut self.start, self.stage.world());
         self.phase(Phase::Preparing);
         let again = anew.then_some(&*before);
-        let prepared = prepare(&self.view.lab, &step, &self.context(), (self.view.lab.stage.speed, again));
+        let prepared =
+            prepare(&self.view.lab, &step, &self.context(), (self.view.lab.stage.speed, again));
         self.start = self.stage.world();
         self.noted = self.start.seq;
         let done = self.state().is_done();
@@ -255,14 +264,32 @@ impl Worker {
         let lab = self.view.lab.clone();
         let now = self.due(context);
         // What was typed may have ended what its turn depended on.
-        let due: Vec<_> = now.iter().enumerate().map(|(i, due)| *due || self.view.due.get(i) == Some(&true)).collect();
-        let offered = self.view.mistake.as_ref().and_then(|_| self.view.next_command(Lang::En)).map(|next| next.line);
+        let due: Vec<_> = now
+            .iter()
+            .enumerate()
+            .map(|(i, due)| *due || self.view.due.get(i) == Some(&true))
+            .collect();
+        let offered = self
+            .view
+            .mistake
+            .as_ref()
+            .and_then(|_| self.view.next_command(Lang::En))
+            .map(|next| next.line);
         let turns = (&due[..], &self.facts[..], offered.as_deref());
         let is_new = |event: &&Arc<Event>| (since + 1..=self.noted).contains(&event.seq);
         let heard: Vec<_> = context.events.iter().filter(is_new).cloned().collect();
-        tick(&lab.steps[self.view.at].lines, turns, context, &heard, &mut done, &mut self.view.failed);
+        tick(
+            &lab.steps[self.view.at].lines,
+            turns,
+            context,
+            &heard,
+            &mut done,
+            &mut self.view.failed,
+        );
         self.view.due = now;
-        let typed = |e: &Arc<Event>| if let What::Typed { line, .. } = &e.what { Some(line.clone()) } else { None };
+        let typed = |e: &Arc<Event>| {
+            if let What::Typed { line, .. } = &e.what { Some(line.clone()) } else { None }
+        };
         self.view.tried.extend(heard.iter().filter_map(typed));
         self.note_typed(done)
     }
@@ -278,7 +305,8 @@ impl Worker {
         let step = &lab.steps[self.view.at];
         // What was done may need time to have its effect; lines of a shell would be seen at work.
         let quiet = step.checks.iter().all(|check| !matches!(check.kind, Kind::Shell(_)));
-        let again = acted || quiet && !self.view.holds && context.events.iter().any(|event| event.what.is_act());
+        let again = acted
+            || quiet && !self.view.holds && context.events.iter().any(|event| event.what.is_act());
         let holds = if again { holds(step, context) } else { self.view.holds };
         judge(&step.lines, (holds, acted), context, &mut self.facts, &mut done);
         self.note_typed(done) | (std::mem::replace(&mut self.view.holds, holds) != holds)
@@ -295,21 +323,38 @@ impl Worker {
             self.publish();
         } else if self.view.phase.is_open() {
             let due = self.due(&context);
-            let news = [self.note_truths(When::Acting), due != self.view.due, self.recheck(&context, acted)];
+            let news = [
+                self.note_truths(When::Acting),
+                due != self.view.due,
+                self.recheck(&context, acted),
+            ];
             let news = news.contains(&true);
             // Whose command has just gone wrong, and whom no other helps, is told why, unasked.
-            let last = context.events.iter().rfind(|event| event.what.is_act()).map(|event| &event.what);
-            let went_wrong = matches!(last, Some(What::Typed { status: 1.., .. })) && !self.view.failed.is_empty();
+            let last =
+                context.events.iter().rfind(|event| event.what.is_act()).map(|event| &event.what);
+            let went_wrong = matches!(last, Some(What::Typed { status: 1.., .. }))
+                && !self.view.failed.is_empty();
             let (told, in_vain) = (self.view.mistake.clone(), went_wrong || self.view.is_stuck());
             self.view.tried.retain(|_| told.is_some());
             if !self.view.is_told_for_good() {
-                let now = self.view.step().mistake(&context, !in_vain).filter(|now| self.is_sure(now, doubt.clone()));
+                let now = self
+                    .view
+                    .step()
+                    .mistake(&context, !in_vain)
+                    .filter(|now| self.is_sure(now, doubt.clone()));
                 // What a check told stays, unless the step itself knows more.
-                let knows = |now: &Message| self.view.step().mistakes.iter().any(|mistake| mistake.say == now.key);
-                self.view.mistake = now.filter(|now| told.is_none() || knows(now)).or_else(|| told.clone());
+                let knows = |now: &Message| {
+                    self.view.step().mistakes.iter().any(|mistake| mistake.say == now.key)
+                };
+                self.view.mistake =
+                    now.filter(|now| told.is_none() || knows(now)).or_else(|| told.clone());
             }
             self.view.due = due;
-            if news | (self.view.mistake != told) | (self.view.doubt != doubt) | self.recast(&context) {
+            if news
+                | (self.view.mistake != told)
+                | (self.view.doubt != doubt)
+                | self.recast(&context)
+            {
                 self.publish();
             }
         }
@@ -322,9 +367,12 @@ impl Worker {
 
     /// Whether a mistake may be told: one that only the step's beginning mends when it has stood for a while, for much is so for a moment.
     fn is_sure(&mut self, now: &Message, doubt: Option<(Message, Instant)>) -> bool {
-        let since = doubt.filter(|(doubted, _)| doubted == now).map_or_else(Instant::now, |(_, since)| since);
+        let since = doubt
+            .filter(|(doubted, _)| doubted == now)
+            .map_or_else(Instant::now, |(_, since)| since);
         // A container is stopped to be started again.
-        let is_sure = !(self.view.needs_anew(now) || now.key == "process.gone_container") || since.elapsed() >= DOUBT;
+        let is_sure = !(self.view.needs_anew(now) || now.key == "process.gone_container")
+            || since.elapsed() >= DOUBT;
         self.view.doubt = (!is_sure).then(|| (now.clone(), since));
         self.stirred |= !is_sure;
         is_sure
@@ -344,9 +392,11 @@ impl Worker {
     /// its beginning, for what each of them wrote is the step's story. Whether another plays one.
     fn recast(&mut self, context: &Context) -> bool {
         let (kept, names) = (self.progress.step(&self.id()), selector::names(&context.world));
-        let is_done = !kept.typed.is_empty() || matches!(self.facts.first(), None | Some(Some(true)));
+        let is_done =
+            !kept.typed.is_empty() || matches!(self.facts.first(), None | Some(Some(true)));
         let others = names != kept.names && names.keys().eq(kept.names.keys());
-        if is_done || kept.names.contains_key("leader:2") || !others || self.view.mistake.is_some() {
+        if is_done || kept.names.contains_key("leader:2") || !others || self.view.mistake.is_some()
+        {
             return false;
         }
         (self.start, self.stirred) = (context.world.clone(), true);
@@ -394,7 +444,9 @@ impl Worker {
     fn note_typed(&mut self, typed: BTreeSet<usize>) -> bool {
         let before = self.progress.step(&self.id()).typed;
         let (news, more) = (typed != before, !typed.is_subset(&before));
-        let works = |i: &usize| !self.view.step().lines[*i].looks && self.view.step().lines[*i].leads_to().is_none();
+        let works = |i: &usize| {
+            !self.view.step().lines[*i].looks && self.view.step().lines[*i].leads_to().is_none()
+        };
         let worked = typed.difference(&before).any(works);
         if news {
             self.progress.note(&self.id(), |record| record.typed = typed);
@@ -436,7 +488,8 @@ impl Worker {
             return;
         }
         self.note_truths(if self.view.holds { When::Done } else { When::Acting });
-        let acted = self.context().events.iter().any(|event| matches!(event.what, What::Typed { .. }));
+        let acted =
+            self.context().events.iter().any(|event| matches!(event.what, What::Typed { .. }));
         self.progress.answer(&self.id(), question, choice, acted);
         let asked = self.view.step().checks.iter().position(|check| asks(check, question));
         if let Some(probe) = asked.and_then(|at| self.view.probes.get_mut(at)) {
@@ -462,7 +515,9 @@ impl Worker {
             // What does not come about is told by the check.
             let _ = brought_about(self.view.step(), &self.context());
             self.check();
-        } else if self.view.next_command(Lang::En).is_none() && !commands.iter().any(|one| !one.done && one.waits) {
+        } else if self.view.next_command(Lang::En).is_none()
+            && !commands.iter().any(|one| !one.done && one.waits)
+        {
             self.phase(Phase::Acting);
         }
     }

@@ -66,7 +66,9 @@ impl Command {
         let (name, args) = words.split_first()?;
         let name = String::from_utf8_lossy(name).to_lowercase();
         let command = match (&name[..], args) {
-            ("set", [key, value]) => Command::Write(Write::Set { key: own(key), value: own(value) }),
+            ("set", [key, value]) => {
+                Command::Write(Write::Set { key: own(key), value: own(value) })
+            }
             ("del", keys @ [_, ..]) => Command::Write(Write::Del(keys.iter().map(own).collect())),
             ("incr", [key]) => Command::Write(Write::Incr(own(key))),
             ("append", [key, value]) => Command::Write(Write::Append(own(key), own(value))),

@@ -160,9 +160,12 @@ mod tests {
             machine.apply(&entry(client, client, 1, 1, append()));
         }
         assert_eq!(machine.sessions.len(), SESSIONS);
-        let known = |client| machine.reply_of(RequestId { client: ClientId(client), serial: 1 }).is_some();
+        let known =
+            |client| machine.reply_of(RequestId { client: ClientId(client), serial: 1 }).is_some();
         assert!(!known(10) && known(11) && known(clients));
-        let mut apply = |index, client| machine.apply(&entry(clients + index, client, 1, 1, append())).map(|(_, r)| r);
+        let mut apply = |index, client| {
+            machine.apply(&entry(clients + index, client, 1, 1, append())).map(|(_, r)| r)
+        };
         assert_eq!(apply(1, 10), Some(Reply::Error(FORGOTTEN.into())));
         let length = |more| Some(Reply::Integer(clients as i64 + more));
         assert_eq!(apply(2, clients + 1), length(1), "a new one");
@@ -184,6 +187,8 @@ mod tests {
             assert_eq!(run(Write::Incr("n".into())), Some(Reply::not_an_integer()), "{text:?}");
         }
         run(set("9223372036854775807"));
-        assert!(matches!(run(Write::Incr("n".into())), Some(Reply::Error(text)) if text.contains("overflow")));
+        assert!(
+            matches!(run(Write::Incr("n".into())), Some(Reply::Error(text)) if text.contains("overflow"))
+        );
     }
 }

@@ -21,7 +21,11 @@ impl Node {
         self.tell_state(why);
         self.restart_timer();
         let (last_log_index, last_log_term) = (self.log.last_index(), self.log.last_term());
-        self.send_to_peers(&Rpc::RequestVote { term: self.current_term, last_log_index, last_log_term });
+        self.send_to_peers(&Rpc::RequestVote {
+            term: self.current_term,
+            last_log_index,
+            last_log_term,
+        });
         self.count_vote(self.config.name.clone());
     }
 
@@ -39,7 +43,13 @@ impl Node {
     }
 
     /// RequestVote, receiver's implementation (Figure 2).
-    pub(super) fn request_vote(&mut self, candidate: &str, term: Term, last_index: Index, last_term: Term) {
+    pub(super) fn request_vote(
+        &mut self,
+        candidate: &str,
+        term: Term,
+        last_index: Index,
+        last_term: Term,
+    ) {
         let refusal = self.why_not(candidate, term, last_index, last_term);
         let (vote_granted, why) = (refusal.is_none(), refusal.unwrap_or_default().to_owned());
         let changed = vote_granted && self.voted_for.is_none();
@@ -48,7 +58,8 @@ impl Node {
             self.persist_hard_state();
             self.restart_timer();
         }
-        let vote = RaftEvent::Vote { term, candidate: candidate.into(), granted: vote_granted, why };
+        let vote =
+            RaftEvent::Vote { term, candidate: candidate.into(), granted: vote_granted, why };
         self.out.0.events.push(vote);
         if changed {
             self.tell_state("voted");
@@ -58,7 +69,13 @@ impl Node {
 
     /// Why a vote is refused: 1. the term is stale (§5.1); 2. another has the vote (§5.2), or the candidate's log is not at
     /// least as up-to-date as ours (§5.4.1).
-    fn why_not(&self, candidate: &str, term: Term, last_index: Index, last_term: Term) -> Option<&'static str> {
+    fn why_not(
+        &self,
+        candidate: &str,
+        term: Term,
+        last_index: Index,
+        last_term: Term,
+    ) -> Option<&'static str> {
         if term < self.current_term {
             Some("stale_term")
         } else if self.voted_for.as_deref().is_some_and(|voted| voted != candidate) {

@@ -60,7 +60,11 @@ impl Node {
     ) -> AppendOutcome {
         // 2. "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm" (§5.3)
         if let Some(hint) = self.disagreement(prev_log_index, prev_log_term) {
-            self.tell(|| RaftEvent::Refused { leader: leader.into(), prev_index: prev_log_index, hint });
+            self.tell(|| RaftEvent::Refused {
+                leader: leader.into(),
+                prev_index: prev_log_index,
+                hint,
+            });
             return AppendOutcome::Refused { prev_log_index, hint };
         }
         let last_new = prev_log_index + entries.len() as Index;
@@ -85,7 +89,8 @@ impl Node {
     /// 3. "If an existing entry conflicts with a new one, delete the existing entry and all that follow it" (§5.3)
     /// 4. "Append any new entries not already in the log"
     fn store_entries(&mut self, entries: Vec<Entry>) {
-        let known = |e: &&Entry| e.index <= self.log.base().0 || self.log.term_at(e.index) == Some(e.term);
+        let known =
+            |e: &&Entry| e.index <= self.log.base().0 || self.log.term_at(e.index) == Some(e.term);
         let skip = entries.iter().take_while(known).count();
         let Some(first) = entries.get(skip).map(|e| e.index) else { return };
         if first <= self.log.last_index() {

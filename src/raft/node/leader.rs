@@ -25,7 +25,8 @@ impl Node {
     /// that §8 has a leader commit "at the start of its term".
     pub(super) fn become_leader(&mut self) {
         let last = self.log.last_index();
-        let progress = self.config.peers.iter().map(|peer| (peer.clone(), Progress::new(last))).collect();
+        let progress =
+            self.config.peers.iter().map(|peer| (peer.clone(), Progress::new(last))).collect();
         self.state = State::Leader(Leader { progress, reads: Reads::new(last + 1) });
         self.tell_state("won");
         self.append_as_leader(vec![Payload::Noop]);
@@ -100,9 +101,18 @@ impl Node {
     fn send_append(&mut self, peer: &str, next: Index, entries: Vec<Entry>) {
         let State::Leader(leader) = &self.state else { return };
         let prev_log_index = next - 1;
-        let prev_log_term = self.log.term_at(prev_log_index).expect("nextIndex is in the log or right behind it");
-        let (term, leader_commit, round) = (self.current_term, self.commit_index, leader.reads.round());
-        let rpc = Rpc::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit, round };
+        let prev_log_term =
+            self.log.term_at(prev_log_index).expect("nextIndex is in the log or right behind it");
+        let (term, leader_commit, round) =
+            (self.current_term, self.commit_index, leader.reads.round());
+        let rpc = Rpc::AppendEntries {
+            term,
+            prev_log_index,
+            prev_log_term,
+            entries,
+            leader_commit,
+            round,
+        };
         self.send_early(peer, rpc);
     }
 
@@ -111,13 +121,22 @@ impl Node {
         self.out.0.replicate.push(Outgoing { to: to.into(), message: Message::Rpc(rpc) });
     }
 
-    pub(super) fn append_entries_reply(&mut self, from: &str, term: Term, outcome: AppendOutcome, round: u64) {
+    pub(super) fn append_entries_reply(
+        &mut self,
+        from: &str,
+        term: Term,
+        outcome: AppendOutcome,
+        round: u64,
+    ) {
         if !self.hears(from, term, round) {
             return;
         }
         match outcome {
             AppendOutcome::Matched(index) => {
-                assert!(index <= self.log.last_index(), "{from} has entries of this term that its leader has not");
+                assert!(
+                    index <= self.log.last_index(),
+                    "{from} has entries of this term that its leader has not"
+                );
                 self.update(from, |progress| progress.matched(index));
                 self.advance_commit();
             }

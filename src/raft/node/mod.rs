@@ -92,14 +92,20 @@ impl Eq for Pending {}
 /// The timer and the luck that sets it are left out: to a model checker, a timer may end at any time.
 impl std::hash::Hash for Node {
     fn hash<H: std::hash::Hasher>(&self, hasher: &mut H) {
-        (&self.config.name, self.current_term, &self.voted_for, &self.log, &self.snapshot).hash(hasher);
+        (&self.config.name, self.current_term, &self.voted_for, &self.log, &self.snapshot)
+            .hash(hasher);
         (self.commit_index, self.last_applied, &self.state).hash(hasher);
     }
 }
 
 impl Node {
     /// A server that starts, as a follower, from what it had on stable storage.
-    pub fn new(config: Config, hard_state: HardState, snapshot: Option<Snapshot>, log: Log) -> Self {
+    pub fn new(
+        config: Config,
+        hard_state: HardState,
+        snapshot: Option<Snapshot>,
+        log: Log,
+    ) -> Self {
         let applied = snapshot.as_ref().map_or(0, |s| s.index);
         assert_eq!(log.base().0, applied, "the log begins behind the snapshot");
         let mut node = Self {
@@ -129,18 +135,43 @@ impl Node {
             Rpc::RequestVote { term, last_log_index, last_log_term } => {
                 self.request_vote(from, term, last_log_index, last_log_term);
             }
-            Rpc::RequestVoteReply { term, vote_granted } => self.request_vote_reply(from, term, vote_granted),
-            Rpc::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit, round } => {
+            Rpc::RequestVoteReply { term, vote_granted } => {
+                self.request_vote_reply(from, term, vote_granted)
+            }
+            Rpc::AppendEntries {
+                term,
+                prev_log_index,
+                prev_log_term,
+                entries,
+                leader_commit,
+                round,
+            } => {
                 let prev = (prev_log_index, prev_log_term);
                 self.append_entries(from, term, prev, entries, leader_commit, round);
             }
-            Rpc::AppendEntriesReply { term, outcome, round } => self.append_entries_reply(from, term, outcome, round),
-            Rpc::InstallSnapshot { term, last_included_index, last_included_term, offset, data, done, round } => {
+            Rpc::AppendEntriesReply { term, outcome, round } => {
+                self.append_entries_reply(from, term, outcome, round)
+            }
+            Rpc::InstallSnapshot {
+                term,
+                last_included_index,
+                last_included_term,
+                offset,
+                data,
+                done,
+                round,
+            } => {
                 let last = (last_included_index, last_included_term);
                 self.install_snapshot(from, term, last, (offset, data, done), round);
             }
             Rpc::InstallSnapshotReply { term, last_included_index, received, installed, round } => {
-                self.install_snapshot_reply(from, term, last_included_index, (received, installed), round);
+                self.install_snapshot_reply(
+                    from,
+                    term,
+                    last_included_index,
+                    (received, installed),
+                    round,
+                );
             }
         }
         self.take()
@@ -222,7 +253,10 @@ impl Node {
         if index <= self.commit_index {
             return;
         }
-        assert!(index <= self.log.last_index(), "an entry is committed only where it is in the log");
+        assert!(
+            index <= self.log.last_index(),
+            "an entry is committed only where it is in the log"
+        );
         self.commit_index = index;
         self.out.0.apply.extend(self.log.range(self.last_applied + 1, index).cloned());
         self.last_applied = index;

@@ -58,7 +58,11 @@ impl Reads {
     /// A majority has answered `round`, and everything up to `commit` is applied: takes the reads that were waiting for it.
     pub(super) fn confirm(&mut self, round: u64, commit: Index) -> Vec<ReadId> {
         self.confirmed = self.confirmed.max(round.min(self.begun));
-        let ready = self.waiting.iter().take_while(|w| w.round <= self.confirmed && w.index <= commit).count();
+        let ready = self
+            .waiting
+            .iter()
+            .take_while(|w| w.round <= self.confirmed && w.index <= commit)
+            .count();
         self.waiting.drain(..ready).map(|w| w.id).collect()
     }
 }

@@ -22,13 +22,16 @@ impl Node {
     /// begins with that.
     pub(super) fn send_chunk(&mut self, peer: &str) {
         let (State::Leader(leader), Some(snapshot)) = (&self.state, &self.snapshot) else { return };
-        let Some(Mode::Snapshot { index, received }) = leader.progress.get(peer).map(|p| p.mode.clone()) else {
+        let Some(Mode::Snapshot { index, received }) =
+            leader.progress.get(peer).map(|p| p.mode.clone())
+        else {
             return;
         };
         if index != snapshot.index {
             return self.start_snapshot(peer);
         }
-        let from = usize::try_from(received).map_or(snapshot.data.len(), |r| r.min(snapshot.data.len()));
+        let from =
+            usize::try_from(received).map_or(snapshot.data.len(), |r| r.min(snapshot.data.len()));
         let to = (from + CHUNK).min(snapshot.data.len());
         let rpc = Rpc::InstallSnapshot {
             term: self.current_term,
@@ -57,7 +60,8 @@ impl Node {
             self.update(from, |progress| progress.matched(last_included));
             self.advance_commit();
             self.replicate_to(from);
-        } else if let Some(Mode::Snapshot { index, received: known }) = self.progress_of(from).map(|p| p.mode.clone())
+        } else if let Some(Mode::Snapshot { index, received: known }) =
+            self.progress_of(from).map(|p| p.mode.clone())
             && (index, true) == (last_included, received != known)
         {
             self.update(from, |progress| progress.mode = Mode::Snapshot { index, received });
@@ -88,7 +92,16 @@ impl Node {
             }
         }
         let (term, round) = (self.current_term, self.echo(term, round));
-        self.send(leader, Rpc::InstallSnapshotReply { term, last_included_index: index, received, installed, round });
+        self.send(
+            leader,
+            Rpc::InstallSnapshotReply {
+                term,
+                last_included_index: index,
+                received,
+                installed,
+                round,
+            },
+        );
     }
 
     /// Adds a chunk if it is the next one. Gives how many bytes are here.

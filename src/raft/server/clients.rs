@@ -41,7 +41,10 @@ impl Batches {
     pub fn begin(&mut self, requests: &[ClientRequest], answer: oneshot::Sender<Vec<Outcome>>) {
         let Some(first) = requests.first().map(|asked| asked.id) else { return };
         let outcomes = vec![None; requests.len()];
-        self.0.insert(first.client, Batch { first: first.serial, missing: outcomes.len(), outcomes, answer });
+        self.0.insert(
+            first.client,
+            Batch { first: first.serial, missing: outcomes.len(), outcomes, answer },
+        );
     }
 
     /// Nobody waits for this client's batch.
@@ -52,7 +55,8 @@ impl Batches {
     /// One request has its outcome. When all of the batch have theirs, the client gets them.
     pub fn settle(&mut self, id: RequestId, outcome: Outcome) {
         let Some(batch) = self.0.get_mut(&id.client) else { return };
-        let place = id.serial.checked_sub(batch.first).and_then(|i| batch.outcomes.get_mut(i as usize));
+        let place =
+            id.serial.checked_sub(batch.first).and_then(|i| batch.outcomes.get_mut(i as usize));
         if place.is_some_and(|place| place.replace(outcome).is_none()) {
             batch.missing -= 1;
         }
@@ -182,7 +186,11 @@ impl Session {
             return true;
         }
         let (client, settled) = (self.client, self.serial + 1);
-        let name = |(command, serial)| ClientRequest { id: RequestId { client, serial }, settled, command };
+        let name = |(command, serial)| ClientRequest {
+            id: RequestId { client, serial },
+            settled,
+            command,
+        };
         let asked: Vec<ClientRequest> = batch.drain(..).zip(settled..).map(name).collect();
         self.serial += asked.len() as u64;
         let (answer, wait) = oneshot::channel();
@@ -190,16 +198,21 @@ impl Session {
             return false;
         }
         let Ok(outcomes) = wait.await else { return false };
-        let frame = |outcome: &Outcome| outcome.as_ref().map_or_else(|why| error_frame(&why.to_string()), reply_frame);
+        let frame = |outcome: &Outcome| {
+            outcome.as_ref().map_or_else(|why| error_frame(&why.to_string()), reply_frame)
+        };
         outcomes.iter().for_each(|outcome| put(output, &frame(outcome)));
-        !outcomes.iter().any(|outcome| matches!(outcome, Ok(Reply::Error(text)) if text == FORGOTTEN))
+        !outcomes
+            .iter()
+            .any(|outcome| matches!(outcome, Ok(Reply::Error(text)) if text == FORGOTTEN))
     }
 }
 
 /// Whether a command may be asked together with the batch: all write, or all read.
 fn belongs(batch: &[Command], bytes: usize, command: &Command) -> bool {
-    batch.last().is_none_or(|last| matches!(last, Command::Write(_)) == matches!(command, Command::Write(_)))
-        && batch.len() < BATCH.0
+    batch.last().is_none_or(|last| {
+        matches!(last, Command::Write(_)) == matches!(command, Command::Write(_))
+    }) && batch.len() < BATCH.0
         && bytes + command.size() <= BATCH.1
 }
 
@@ -236,18 +249,29 @@ fn header(input: &[u8], kind: u8, at: &mut usize) -> Result<Option<usize>, Strin
     if rest.first().is_some_and(|first| *first != kind) {
         return Err("ERR Protocol error: expected an array of bulk strings".into());
     }
-    let Some(end) = rest.iter().take(16).position(|byte| *byte == b'\r').filter(|end| end + 1 < rest.len()) else {
-        return if rest.len() < 16 { Ok(None) } else { Err("ERR Protocol error: invalid length".into()) };
+    let Some(end) =
+        rest.iter().take(16).position(|byte| *byte == b'\r').filter(|end| end + 1 < rest.len())
+    else {
+        return if rest.len() < 16 {
+            Ok(None)
+        } else {
+            Err("ERR Protocol error: invalid length".into())
+        };
     };
-    let number = std::str::from_utf8(&rest[1..end]).ok().and_then(|digits| digits.parse::<u32>().ok());
+    let number =
+        std::str::from_utf8(&rest[1..end]).ok().and_then(|digits| digits.parse::<u32>().ok());
     *at += end + 2;
-    number.map(|number| Some(number as usize)).ok_or_else(|| "ERR Protocol error: invalid length".into())
+    number
+        .map(|number| Some(number as usize))
+        .ok_or_else(|| "ERR Protocol error: invalid length".into())
 }
 
 /// What a command is for.
 fn understand(words: &[Bytes]) -> Step {
     if words.iter().map(Bytes::len).sum::<usize>() > MAX_COMMAND {
-        return Step::Answer(error_frame(&format!("ERR a command may have {MAX_COMMAND} bytes at most")));
+        return Step::Answer(error_frame(&format!(
+            "ERR a command may have {MAX_COMMAND} bytes at most"
+        )));
     }
     match Command::parse(words) {
         Some(Ok(command)) => Step::Ask(command),

@@ -75,7 +75,8 @@ impl Clock {
     pub fn due(&mut self) -> u64 {
         let now = Instant::now();
         let tick = self.tick();
-        let due = (now.saturating_duration_since(self.counted).as_secs_f64() / tick.as_secs_f64()) as u64;
+        let due =
+            (now.saturating_duration_since(self.counted).as_secs_f64() / tick.as_secs_f64()) as u64;
         if self.frozen || due == 0 {
             return 0;
         }

@@ -60,7 +60,8 @@ impl Saved {
     fn apply(&mut self, persist: Persist) {
         self.hard_state = persist.hard_state.unwrap_or(std::mem::take(&mut self.hard_state));
         if let Some(snapshot) = persist.snapshot {
-            self.entries.drain(..self.entries.partition_point(|entry| entry.index <= snapshot.index));
+            self.entries
+                .drain(..self.entries.partition_point(|entry| entry.index <= snapshot.index));
             self.snapshot = Some(snapshot);
         }
         if let Some((from, entries)) = persist.log {
@@ -83,7 +84,8 @@ impl Disk {
     pub fn open(path: &Path, name: &str) -> Result<(Self, Saved), Error> {
         let (log, saved) = Log::open(path, name)?;
         let (jobs, waiting) = channel();
-        let thread = std::thread::Builder::new().name("disk".into()).spawn(move || write_all(log, &waiting));
+        let thread =
+            std::thread::Builder::new().name("disk".into()).spawn(move || write_all(log, &waiting));
         Ok((Self { jobs, thread: thread.map_err(|e| storage(path, e))? }, saved))
     }
 
@@ -128,8 +130,11 @@ struct Log {
 
 impl Log {
     fn open(path: &Path, name: &str) -> Result<(Self, Saved), Error> {
-        let directory = fs::create_dir_all(path).and_then(|()| File::open(path)).map_err(|e| storage(path, e))?;
-        let lock = Flock::lock(directory, FlockArg::LockExclusiveNonblock).map_err(|_| Error::InUse(path.into()))?;
+        let directory = fs::create_dir_all(path)
+            .and_then(|()| File::open(path))
+            .map_err(|e| storage(path, e))?;
+        let lock = Flock::lock(directory, FlockArg::LockExclusiveNonblock)
+            .map_err(|_| Error::InUse(path.into()))?;
         let mut saved = read(path)?.unwrap_or_default();
         if !saved.name.is_empty() && saved.name != name {
             return Err(Error::NotOurs { path: path.into(), owner: saved.name });
@@ -207,7 +212,9 @@ fn record(value: &impl Serialize) -> Vec<u8> {
 fn split(bytes: &[u8]) -> (Option<&[u8]>, &[u8]) {
     let Some((head, rest)) = bytes.split_first_chunk::<HEAD>() else { return (None, &[]) };
     let number = |at: usize| u64::from_le_bytes(std::array::from_fn(|i| head[at + i]));
-    let Some((body, behind)) = rest.split_at_checked(number(0) as usize) else { return (None, &[]) };
+    let Some((body, behind)) = rest.split_at_checked(number(0) as usize) else {
+        return (None, &[]);
+    };
     ((xxh64(body, 0) == number(8)).then_some(body), behind)
 }
 
@@ -236,11 +243,21 @@ mod tests {
             let saved = Disk::read(directory.path()).expect("readable");
             saved.entries.iter().map(|entry| entry.term).collect::<Vec<_>>()
         };
-        assert_eq!(terms(Some((1, vec![entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 2)])), None), [1, 1, 1, 2]);
+        assert_eq!(
+            terms(Some((1, vec![entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 2)])), None),
+            [1, 1, 1, 2]
+        );
         assert_eq!(terms(Some((3, vec![entry(3, 3)])), None), [1, 1, 3]);
         assert_eq!(terms(None, Some(Snapshot { index: 2, term: 1, data: "s".into() })), [3]);
-        assert_eq!(terms(Some((6, Vec::new())), Some(Snapshot { index: 5, term: 4, data: "t".into() })), [0; 0]);
-        assert_eq!(terms(Some((6, vec![entry(6, 5)])), None), [5], "the file that was begun anew is written on");
+        assert_eq!(
+            terms(Some((6, Vec::new())), Some(Snapshot { index: 5, term: 4, data: "t".into() })),
+            [0; 0]
+        );
+        assert_eq!(
+            terms(Some((6, vec![entry(6, 5)])), None),
+            [5],
+            "the file that was begun anew is written on"
+        );
     }
 
     /// A directory is one node's, and one process's at a time.
@@ -252,7 +269,9 @@ mod tests {
         assert!(matches!(Disk::open(directory.path(), "n1"), Err(Error::InUse(_))));
         assert!(matches!(Disk::read(&directory.path().join("other")), Err(Error::Missing(_))));
         disk.close();
-        assert!(matches!(Disk::open(directory.path(), "n2"), Err(Error::NotOurs { owner, .. }) if owner == "n1"));
+        assert!(
+            matches!(Disk::open(directory.path(), "n2"), Err(Error::NotOurs { owner, .. }) if owner == "n1")
+        );
         let (disk, saved) = Disk::open(directory.path(), "n1").expect("it is free");
         assert_eq!((saved.life, &saved.name[..]), (2, "n1"));
         disk.close();
@@ -264,7 +283,8 @@ mod tests {
     fn change(chance: &mut Chance, saved: &Saved, term: u64) -> Persist {
         let last = saved.entries.len() as Index;
         let from = chance.between(1, last + 1);
-        let entries = (from..from + chance.between(0, 100)).map(|index| entry(index, term)).collect();
+        let entries =
+            (from..from + chance.between(0, 100)).map(|index| entry(index, term)).collect();
         let voted_for = (chance.between(0, 1) == 1).then(|| "n2".to_owned());
         Persist {
             hard_state: Some(HardState { current_term: term, voted_for }),
@@ -288,7 +308,9 @@ mod tests {
             let after = bytes();
             let new = all_of(&after).expect("readable");
             let mut torn = after.clone();
-            for (sector, was) in torn.chunks_mut(512).zip(before.chunks(512).chain(std::iter::repeat(&[0; 512][..]))) {
+            for (sector, was) in
+                torn.chunks_mut(512).zip(before.chunks(512).chain(std::iter::repeat(&[0; 512][..])))
+            {
                 if chance.between(0, 2) == 0 {
                     let was = was.iter().copied().chain(std::iter::repeat(0));
                     sector.iter_mut().zip(was).for_each(|(byte, was)| *byte = was);

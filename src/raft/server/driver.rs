@@ -66,7 +66,10 @@ impl<I: Io> Driver<I> {
     /// Runs until SIGTERM or SIGINT; gives back its Io.
     pub async fn run(mut self, mut inbox: mpsc::Receiver<Input>) -> Result<I, Error> {
         let mut stop = [signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?];
-        self.tell(None, vec![status::booted(self.replica.node()), self.replica.node().describe("boot")]);
+        self.tell(
+            None,
+            vec![status::booted(self.replica.node()), self.replica.node().describe("boot")],
+        );
         let mut inputs = Vec::new();
         loop {
             let wake = self.next_wake();
@@ -88,7 +91,11 @@ impl<I: Io> Driver<I> {
     }
 
     /// One turn: the ticks that are due, then all that came in.
-    pub async fn turn(&mut self, ticks: u64, inputs: impl Iterator<Item = Input>) -> Result<(), Error> {
+    pub async fn turn(
+        &mut self,
+        ticks: u64,
+        inputs: impl Iterator<Item = Input>,
+    ) -> Result<(), Error> {
         for _ in 0..ticks {
             let effects = self.replica.tick();
             self.gather(None, effects).await?;
@@ -130,7 +137,10 @@ impl<I: Io> Driver<I> {
     async fn carry_out(&mut self, cause: Option<EventId>) -> Result<(), Error> {
         let Effects { replicate, persist, send, apply, readable, answer, mut events } =
             std::mem::take(&mut self.gathered);
-        debug_assert!(apply.is_empty() && readable.is_empty(), "a replica applies and reads by itself");
+        debug_assert!(
+            apply.is_empty() && readable.is_empty(),
+            "a replica applies and reads by itself"
+        );
         let is_why = |event: &&RaftEvent| match event {
             RaftEvent::Asked { .. } => true,
             event => !replicate.is_empty() && !matches!(event, RaftEvent::Appended { .. }),
@@ -180,7 +190,8 @@ impl<I: Io> Driver<I> {
                 self.tell_timer();
             }
             ask @ (Ask::Tick(command) | Ask::Timer(command)) if self.clock.is_frozen() => {
-                let ticks = if matches!(ask, Ask::Tick(_)) { 1 } else { self.replica.node().ticks_left() };
+                let ticks =
+                    if matches!(ask, Ask::Tick(_)) { 1 } else { self.replica.node().ticks_left() };
                 for _ in 0..ticks {
                     let effects = self.replica.tick();
                     self.gather(command.clone(), effects).await?;

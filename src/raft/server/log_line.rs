@@ -17,27 +17,40 @@ pub fn line(event: &RaftEvent) -> Option<String> {
         RaftEvent::State { term, role, why, .. } => {
             format!("{} in term {term}: {}", format!("{role:?}").to_lowercase(), reason(why))
         }
-        RaftEvent::Vote { term, candidate, granted: true, .. } => format!("votes for {candidate} in term {term}"),
+        RaftEvent::Vote { term, candidate, granted: true, .. } => {
+            format!("votes for {candidate} in term {term}")
+        }
         RaftEvent::Vote { term, candidate, why, .. } => {
             format!("refuses its vote to {candidate} in term {term}: {}", reason(why))
         }
         RaftEvent::Appended { entries } => match &entries[..] {
             [] => return None,
-            [entry] => format!("appends entry {} of term {}: {}", entry.index, entry.term, entry.text),
+            [entry] => {
+                format!("appends entry {} of term {}: {}", entry.index, entry.term, entry.text)
+            }
             [first, .., last] => format!("appends entries {} to {}", first.index, last.index),
         },
-        RaftEvent::Truncated { from } => format!("removes entries from {from} on: they conflict with the leader's"),
+        RaftEvent::Truncated { from } => {
+            format!("removes entries from {from} on: they conflict with the leader's")
+        }
         RaftEvent::Refused { leader, prev_index, hint } => {
-            format!("refuses entries of {leader}: its log has no match at {prev_index}; {leader} may try {hint}")
+            format!(
+                "refuses entries of {leader}: its log has no match at {prev_index}; {leader} may try {hint}"
+            )
         }
         RaftEvent::Committed { index } => format!("entries up to {index} are committed"),
-        RaftEvent::Snapshot { index, term } => format!("a snapshot replaces the log up to {index} (term {term})"),
+        RaftEvent::Snapshot { index, term } => {
+            format!("a snapshot replaces the log up to {index} (term {term})")
+        }
         RaftEvent::Asked { request, text, forwarded_to: Some(leader) } => {
             format!("client {request} asks {text}; forwarded to {leader}")
         }
         RaftEvent::Asked { request, text, .. } => format!("client {request} asks {text}"),
         RaftEvent::Answered { request, text } => format!("answers client {request}: {text}"),
-        RaftEvent::Votes { .. } | RaftEvent::Timer { .. } | RaftEvent::Applied { .. } | RaftEvent::Progress { .. } => {
+        RaftEvent::Votes { .. }
+        | RaftEvent::Timer { .. }
+        | RaftEvent::Applied { .. }
+        | RaftEvent::Progress { .. } => {
             return None;
         }
     })

@@ -136,7 +136,11 @@ fn first_session(options: &Options, life: u64) -> u64 {
 }
 
 /// The line to the keeper. What it asks about the way of messages is the peers' matter, all else the driver's.
-fn reporter(options: &Options, inbox: &mpsc::Sender<driver::Input>, routes: mpsc::Sender<Question>) -> Reporter {
+fn reporter(
+    options: &Options,
+    inbox: &mpsc::Sender<driver::Input>,
+    routes: mpsc::Sender<Question>,
+) -> Reporter {
     let introduction = Introduction {
         name: options.name.clone(),
         role: "node".into(),
@@ -149,5 +153,6 @@ fn reporter(options: &Options, inbox: &mpsc::Sender<driver::Input>, routes: mpsc
         Ask::Route { .. } => drop(routes.blocking_send(question)),
         _ => drop(inbox.blocking_send(driver::Input::Question(question))),
     };
-    Reporter::connect(&wire::socket_path(), introduction, ask).unwrap_or_else(|_| Reporter::silent(&options.name))
+    Reporter::connect(&wire::socket_path(), introduction, ask)
+        .unwrap_or_else(|_| Reporter::silent(&options.name))
 }

@@ -41,7 +41,8 @@ const DIAL: Duration = Duration::from_millis(500);
 /// timer ends.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(50));
 const _: () = assert!(
-    PAUSE.1.as_micros() + (HEARTBEAT * TICK_US) as u128 <= (*ELECTION_TIMEOUT.start() * TICK_US) as u128 * 2 / 3
+    PAUSE.1.as_micros() + (HEARTBEAT * TICK_US) as u128
+        <= (*ELECTION_TIMEOUT.start() * TICK_US) as u128 * 2 / 3
 );
 
 /// Where to say something to the other nodes.
@@ -72,7 +73,11 @@ impl Drop for Routed {
 
 impl Peers {
     /// Tasks for all peers, which are dialled when there is something to say.
-    pub fn new(name: &str, addresses: &BTreeMap<NodeName, SocketAddr>, reporter: &Reporter) -> Self {
+    pub fn new(
+        name: &str,
+        addresses: &BTreeMap<NodeName, SocketAddr>,
+        reporter: &Reporter,
+    ) -> Self {
         let start = |(peer, address): (&NodeName, &SocketAddr)| {
             let (posts, queue) = mpsc::unbounded_channel();
             let waiting = Arc::new(AtomicUsize::new(0));
@@ -127,7 +132,16 @@ struct Line {
 
 impl Line {
     fn new(dial: Dial, direct: SocketAddr, waiting: Arc<AtomicUsize>, reporter: Reporter) -> Self {
-        Self { dial, direct, via: None, waiting, reporter, stream: None, retry_at: Instant::now(), pause: PAUSE.0 }
+        Self {
+            dial,
+            direct,
+            via: None,
+            waiting,
+            reporter,
+            stream: None,
+            retry_at: Instant::now(),
+            pause: PAUSE.0,
+        }
     }
 
     async fn run(mut self, mut queue: mpsc::UnboundedReceiver<Post>) {
@@ -231,7 +245,12 @@ impl Line {
 }
 
 /// Takes connections of the other nodes, and brings their messages to the inbox.
-pub async fn accept(listener: TcpListener, name: NodeName, peers: Vec<NodeName>, inbox: mpsc::Sender<Input>) {
+pub async fn accept(
+    listener: TcpListener,
+    name: NodeName,
+    peers: Vec<NodeName>,
+    inbox: mpsc::Sender<Input>,
+) {
     let peers = Arc::new(peers);
     loop {
         match listener.accept().await {
@@ -249,7 +268,12 @@ pub async fn accept(listener: TcpListener, name: NodeName, peers: Vec<NodeName>,
     }
 }
 
-async fn receive(stream: TcpStream, name: &str, peers: &[NodeName], inbox: mpsc::Sender<Input>) -> std::io::Result<()> {
+async fn receive(
+    stream: TcpStream,
+    name: &str,
+    peers: &[NodeName],
+    inbox: mpsc::Sender<Input>,
+) -> std::io::Result<()> {
     let mut frames = FramedRead::new(stream, wire::codec());
     let Some(first) = frames.next().await else { return Ok(()) };
     let dial: Dial = wire::decode(&first?)?;
@@ -263,7 +287,10 @@ async fn receive(stream: TcpStream, name: &str, peers: &[NodeName], inbox: mpsc:
         };
         let envelope: Envelope = wire::decode(&frame)?;
         if !peers.contains(&envelope.from) {
-            return Err(std::io::Error::other(format!("{} is not a node of this cluster", envelope.from)));
+            return Err(std::io::Error::other(format!(
+                "{} is not a node of this cluster",
+                envelope.from
+            )));
         }
         let message: Message = wire::decode(&envelope.body)?;
         if inbox.send(Input::Message(envelope, message)).await.is_err() {

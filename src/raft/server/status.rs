@@ -14,7 +14,9 @@ pub fn answer(replica: &Replica, words: &[String]) -> Result<Value, String> {
     match &words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["log"] => Ok(log(replica)),
         ["status"] => Ok(status(replica)),
-        _ => Err(format!("a node does not understand `{}`; it knows: log, status", words.join(" "))),
+        _ => {
+            Err(format!("a node does not understand `{}`; it knows: log, status", words.join(" ")))
+        }
     }
 }
 
@@ -24,7 +26,8 @@ pub fn booted(node: &Node) -> RaftEvent {
     nodes.push(node.name().clone());
     nodes.sort();
     let state = node.hard_state();
-    let (term, voted_for, applied, log) = (state.current_term, state.voted_for, node.last_applied(), tail(node));
+    let (term, voted_for, applied, log) =
+        (state.current_term, state.voted_for, node.last_applied(), tail(node));
     RaftEvent::Booted { term, voted_for, applied, log, nodes }
 }
 
@@ -83,8 +86,9 @@ fn render<'a>(
 fn status(replica: &Replica) -> Value {
     let node = replica.node();
     let progress = node.progress().into_iter().flatten();
-    let followers: serde_json::Map<String, Value> =
-        progress.map(|(peer, p)| (peer.clone(), json!({ "next": p.next_index, "match": p.match_index }))).collect();
+    let followers: serde_json::Map<String, Value> = progress
+        .map(|(peer, p)| (peer.clone(), json!({ "next": p.next_index, "match": p.match_index })))
+        .collect();
     json!({
         "name": node.name(), "role": node.role(), "term": node.term(), "voted_for": node.hard_state().voted_for,
         "leader": node.leader(), "commit": node.commit_index(), "applied": node.last_applied(),

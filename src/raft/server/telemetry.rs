@@ -40,7 +40,15 @@ impl Telemetry {
     /// The telemetry of node `name`, to the keeper that the reporter knows.
     pub fn new(name: &str, reporter: Reporter) -> Self {
         let (name, news, detail, wanted) = (name.into(), None, false, false);
-        Self { name, reporter, news, detail, wanted, moment: (Instant::now(), 0, false), said: BTreeMap::new() }
+        Self {
+            name,
+            reporter,
+            news,
+            detail,
+            wanted,
+            moment: (Instant::now(), 0, false),
+            said: BTreeMap::new(),
+        }
     }
 
     /// Whether each small thing is told.
@@ -94,7 +102,12 @@ impl Telemetry {
 
     /// Tells what happened in one step. What has no cause yet (a timer rang, a client asked) is the cause of what follows, and so
     /// are the votes of whom they make leader. Gives the latest event, which may cause a message.
-    pub fn tell(&mut self, clock: &Clock, mut cause: Option<EventId>, events: Vec<RaftEvent>) -> Option<EventId> {
+    pub fn tell(
+        &mut self,
+        clock: &Clock,
+        mut cause: Option<EventId>,
+        events: Vec<RaftEvent>,
+    ) -> Option<EventId> {
         let mut latest = cause.clone();
         for mut event in events {
             if let Some(line) = log_line::line(&event) {

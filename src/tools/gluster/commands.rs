@@ -14,7 +14,11 @@ const COMMANDS: &[Command] = &[
     ("peer status", "", peer::status),
     ("pool list", "", peer::list),
     ("volume info", "[all|<VOLNAME>]", info::info),
-    ("volume create", "<NEW-VOLNAME> [replica <COUNT>] [transport tcp] <NEW-BRICK> ... [force]", volume::create),
+    (
+        "volume create",
+        "<NEW-VOLNAME> [replica <COUNT>] [transport tcp] <NEW-BRICK> ... [force]",
+        volume::create,
+    ),
     ("volume delete", "<VOLNAME>", volume::delete),
     ("volume start", "<VOLNAME> [force]", volume::start),
     ("volume stop", "<VOLNAME> [force]", volume::stop),
@@ -34,7 +38,13 @@ const ABSENT: &str = "snapshot, global, get-state, nfs-ganesha, system::, volume
 
 /// The words with the command's own ones spelled out: a beginning that only one of them has stands for it (`vol info`).
 fn spelled_out(mut words: Vec<String>) -> Vec<String> {
-    let commands = || COMMANDS.iter().map(|c| c.0).chain(ABSENT.split(", ")).map(|c| c.split(' ').collect::<Vec<_>>());
+    let commands = || {
+        COMMANDS
+            .iter()
+            .map(|c| c.0)
+            .chain(ABSENT.split(", "))
+            .map(|c| c.split(' ').collect::<Vec<_>>())
+    };
     for place in 0..words.len().min(2) {
         let before = |c: &Vec<&str>| c.len() > place && (0..place).all(|i| c[i] == words[i]);
         let here: BTreeSet<&str> = commands().filter(before).map(|c| c[place]).collect();
@@ -56,8 +66,9 @@ pub fn run(session: &Session, words: Vec<String>) -> u8 {
     if ["help", "volume help", "peer help"].contains(&&*line) {
         return help();
     }
-    let begins =
-        |command: &str| line.strip_prefix(command).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
+    let begins = |command: &str| {
+        line.strip_prefix(command).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+    };
     let Some((command, pattern, run)) = COMMANDS.iter().find(|command| begins(command.0)) else {
         match ABSENT.split(", ").find(|absent| begins(absent)) {
             Some(absent) => eprintln!("gluster has `{absent}`, terrarium does not"),
@@ -65,7 +76,8 @@ pub fn run(session: &Session, words: Vec<String>) -> u8 {
         }
         return 1;
     };
-    let words: Vec<&str> = words.iter().skip(command.split(' ').count()).map(String::as_str).collect();
+    let words: Vec<&str> =
+        words.iter().skip(command.split(' ').count()).map(String::as_str).collect();
     let fits = words.is_empty() || !pattern.is_empty();
     let done = if fits { run(session, &words) } else { Err(Failure::Usage) };
     match done {
@@ -81,7 +93,11 @@ pub fn run(session: &Session, words: Vec<String>) -> u8 {
 fn unrecognized(words: &[String]) {
     let known = |n: &usize| {
         let begins = words[..*n].join(" ") + " ";
-        COMMANDS.iter().map(|c| c.0).chain(ABSENT.split(", ")).any(|c| format!("{c} ").starts_with(&begins))
+        COMMANDS
+            .iter()
+            .map(|c| c.0)
+            .chain(ABSENT.split(", "))
+            .any(|c| format!("{c} ").starts_with(&begins))
     };
     match (1..=words.len()).find(|n| !known(n)) {
         Some(n) => println!("unrecognized word: {} (position {})", words[n - 1], n - 1),

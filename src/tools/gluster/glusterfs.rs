@@ -53,7 +53,8 @@ struct Arguments {
 /// The tool. See `glusterfs --help`.
 pub fn main(args: &[OsString]) -> ExitCode {
     let arguments: Arguments = parse("glusterfs", args);
-    let (source, machine, volume_id) = (source(&arguments), machine(&arguments), &arguments.volfile_id);
+    let (source, machine, volume_id) =
+        (source(&arguments), machine(&arguments), &arguments.volfile_id);
     let outcome = match arguments.process_name.as_str() {
         "fuse" if !arguments.no_daemon => background(args, Stdio::null()),
         "fuse" => mount(&arguments, &source, &machine),
@@ -74,7 +75,8 @@ fn source(arguments: &Arguments) -> Source {
 
 /// The machine's name: as told, else for daemons their server, else this host's name.
 fn machine(arguments: &Arguments) -> String {
-    let own = || nix::unistd::gethostname().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
+    let own =
+        || nix::unistd::gethostname().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
     let server = || arguments.servers.first().filter(|_| arguments.process_name != "fuse").cloned();
     arguments.machine.clone().or_else(server).unwrap_or_else(own)
 }

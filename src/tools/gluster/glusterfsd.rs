@@ -44,5 +44,8 @@ fn serve(arguments: &Arguments) -> std::io::Result<()> {
         file.parent().map_or(Ok(()), std::fs::create_dir_all)?;
         std::fs::write(file, format!("{}\n", std::process::id()))?;
     }
-    process::run((&arguments.server, &arguments.brick_name, arguments.brick_port), &arguments.volume_file)
+    process::run(
+        (&arguments.server, &arguments.brick_name, arguments.brick_port),
+        &arguments.volume_file,
+    )
 }

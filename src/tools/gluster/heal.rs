@@ -25,8 +25,12 @@ pub fn heal(session: &Session, words: &[&str]) -> Outcome {
         [name, "info"] => info(session, name, entries),
         [name, "info", "summary"] => info(session, name, summary),
         [name, "info", "split-brain"] => info(session, name, in_split_brain),
-        [name, "split-brain", "bigger-file", file] => settle(session, name, &Resolution::Bigger, file),
-        [name, "split-brain", "latest-mtime", file] => settle(session, name, &Resolution::Newest, file),
+        [name, "split-brain", "bigger-file", file] => {
+            settle(session, name, &Resolution::Bigger, file)
+        }
+        [name, "split-brain", "latest-mtime", file] => {
+            settle(session, name, &Resolution::Newest, file)
+        }
         [name, "split-brain", "source-brick", brick] => settle_all(session, name, brick),
         [name, "split-brain", "source-brick", brick, file] => {
             settle(session, name, &Resolution::Brick((*brick).into()), file)
@@ -37,10 +41,12 @@ pub fn heal(session: &Session, words: &[&str]) -> Outcome {
 
 fn launch(session: &Session, name: &str, full: bool) -> Outcome {
     let kind = if full { "full" } else { "index" };
-    let what = format!("Launching heal operation to perform {kind} self heal on volume {name} has been");
+    let what =
+        format!("Launching heal operation to perform {kind} self heal on volume {name} has been");
     let failed = |reason: String| Failure::Text(format!("{what} unsuccessful:\n{reason}"));
     let (volume, reports) = session.query(name, About::Heal { full }).map_err(failed)?;
-    let runs = |index: usize| by_brick(&reports).iter().any(|b| b.index == index && b.pid.is_some());
+    let runs =
+        |index: usize| by_brick(&reports).iter().any(|b| b.index == index && b.pid.is_some());
     match volume.bricks.iter().enumerate().find(|(index, _)| !runs(*index)) {
         None => say(&format!("{what} successful \nUse heal info commands to check status.")),
         Some((_, down)) if full => {
@@ -71,7 +77,9 @@ fn count(session: &Session, name: &str) -> Outcome {
         let Some(brick) = volume.bricks.get(report.index).map(|b| b.name()) else { continue };
         text += &match report.waiting {
             Some(n) => format!("\n\nBrick {brick}\nNumber of entries: {n}"),
-            None => format!("\n\nBrick {brick}\nStatus: Brick is not connected\nNo gathered input for this brick"),
+            None => format!(
+                "\n\nBrick {brick}\nStatus: Brick is not connected\nNo gathered input for this brick"
+            ),
         };
     }
     say(&text)
@@ -141,7 +149,8 @@ fn entries(all: &[Waiting]) -> (Vec<String>, Figures) {
 }
 
 fn in_split_brain(all: &[Waiting]) -> (Vec<String>, Figures) {
-    let lines: Vec<String> = all.iter().filter(|e| e.split_brain).map(|e| e.name() + "\n").collect();
+    let lines: Vec<String> =
+        all.iter().filter(|e| e.split_brain).map(|e| e.name() + "\n").collect();
     let count = lines.len();
     (lines, vec![("Number of entries in split-brain", count)])
 }
@@ -160,7 +169,9 @@ fn summary(all: &[Waiting]) -> (Vec<String>, Figures) {
 /// `volume heal V split-brain … FILE`.
 fn settle(session: &Session, name: &str, how: &Resolution, file: &str) -> Outcome {
     if !file.starts_with('/') {
-        return Err(Failure::Text("<FILE> must be absolute path w.r.t. the volume, starting with '/'".into()));
+        return Err(Failure::Text(
+            "<FILE> must be absolute path w.r.t. the volume, starting with '/'".into(),
+        ));
     }
     let volume = healed_volume(session, name)?;
     match resolve(&volume, &source(session), &session.place.name, file, how) {
@@ -176,7 +187,8 @@ fn settle_all(session: &Session, name: &str, brick: &str) -> Outcome {
     let Some(chosen) = bricks.into_iter().find(|b| b.name == brick) else {
         return Err(refuse(&format!("\"{brick}\"- No such brick available in the volume."), 1));
     };
-    let entries = chosen.entries.ok_or_else(|| refuse("Status: Transport endpoint is not connected", 1))?;
+    let entries =
+        chosen.entries.ok_or_else(|| refuse("Status: Transport endpoint is not connected", 1))?;
     let mut healed = 0;
     for entry in entries.iter().filter(|e| e.split_brain) {
         let how = Resolution::Brick(brick.into());

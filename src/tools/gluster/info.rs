@@ -36,7 +36,8 @@ fn brick_count(volume: &Volume) -> String {
 
 /// One volume of `volume info`.
 fn text(volume: &Volume) -> String {
-    let bricks = (1..).zip(&volume.bricks).map(|(n, brick)| format!("Brick{n}: {}\n", brick.name()));
+    let bricks =
+        (1..).zip(&volume.bricks).map(|(n, brick)| format!("Brick{n}: {}\n", brick.name()));
     let options = volume.options.iter().map(|(k, v)| format!("{k}: {v}\n"));
     format!(
         " \nVolume Name: {}\nType: {}\nVolume ID: {}\nStatus: {}\nSnapshot Count: 0\nNumber of Bricks: {}\nTransport-type: tcp\n\

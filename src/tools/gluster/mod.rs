@@ -23,13 +23,17 @@ pub fn main(args: &[OsString]) -> ExitCode {
     // SAFETY: no handler is replaced by one of ours. A reader that went away (`| head`) ends the command in silence.
     unsafe { libc::signal(libc::SIGPIPE, libc::SIG_DFL) };
     let words = args.iter().map(|a| a.to_string_lossy().into_owned());
-    let (flags, mut words): (Vec<String>, Vec<String>) = words.partition(|word| word.starts_with("--"));
+    let (flags, mut words): (Vec<String>, Vec<String>) =
+        words.partition(|word| word.starts_with("--"));
     match flags.iter().find(|flag| *flag != "--mode=script").map(String::as_str) {
         None if words.is_empty() => words.push("help".into()),
         None => {}
         Some("--help") => words = vec!["help".into()],
         Some(flag @ ("--version" | "--print-logdir")) => {
-            println!("{}", if flag == "--version" { "glusterfs 10.3" } else { "/var/log/glusterfs" });
+            println!(
+                "{}",
+                if flag == "--version" { "glusterfs 10.3" } else { "/var/log/glusterfs" }
+            );
             return ExitCode::SUCCESS;
         }
         Some(flag) => {

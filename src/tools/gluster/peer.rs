@@ -30,19 +30,25 @@ fn link(connected: bool) -> &'static str {
 
 /// `peer status`.
 pub fn status(session: &Session, _: &[&str]) -> Outcome {
-    let (_, peers) = session.ask(&CliPeers {}).map_err(|why| Failure::failed("peer status", &why))?;
+    let (_, peers) =
+        session.ask(&CliPeers {}).map_err(|why| Failure::failed("peer status", &why))?;
     println!("Number of Peers: {}", peers.len());
     for (peer, connected) in peers {
         let state = link(connected);
-        println!("\nHostname: {}\nUuid: {}\nState: Peer in Cluster ({state})", peer.hostname, peer.uuid);
+        println!(
+            "\nHostname: {}\nUuid: {}\nState: Peer in Cluster ({state})",
+            peer.hostname, peer.uuid
+        );
     }
     Ok(())
 }
 
 /// `pool list`. The column of hosts is as wide as the longest one, and at least eight.
 pub fn list(session: &Session, _: &[&str]) -> Outcome {
-    let (own, peers) = session.ask(&CliPeers {}).map_err(|why| Failure::failed("pool list", &why))?;
-    let width = peers.iter().map(|(peer, _)| peer.hostname.len()).fold("localhost".len(), usize::max);
+    let (own, peers) =
+        session.ask(&CliPeers {}).map_err(|why| Failure::failed("pool list", &why))?;
+    let width =
+        peers.iter().map(|(peer, _)| peer.hostname.len()).fold("localhost".len(), usize::max);
     println!("UUID\t\t\t\t\t{:<width$}\tState", "Hostname");
     for (peer, connected) in peers {
         println!("{}\t{:<width$}\t{} ", peer.uuid, peer.hostname, link(connected));

@@ -10,7 +10,8 @@ use crate::volume::glusterd::protocol::{About, Report};
 use crate::volume::glusterd::task::{Task, state_label};
 use crate::volume::handshake::DefragState;
 
-const ESTIMATE: &str = "The estimated time for rebalance to complete will be unavailable for the first 10 minutes.";
+const ESTIMATE: &str =
+    "The estimated time for rebalance to complete will be unavailable for the first 10 minutes.";
 
 /// `volume rebalance`.
 pub fn rebalance(session: &Session, words: &[&str]) -> Outcome {
@@ -18,7 +19,9 @@ pub fn rebalance(session: &Session, words: &[&str]) -> Outcome {
         [name, "fix-layout", "start"] => start(session, name, DefragMode::FixLayout),
         [name, "start"] => start(session, name, DefragMode::Rebalance),
         [name, "status"] => status(session, name),
-        [_, "stop"] => Err(Failure::Text("gluster has `volume rebalance <VOLNAME> stop`, terrarium does not".into())),
+        [_, "stop"] => Err(Failure::Text(
+            "gluster has `volume rebalance <VOLNAME> stop`, terrarium does not".into(),
+        )),
         _ => Err(Failure::Usage),
     }
 }
@@ -26,7 +29,8 @@ pub fn rebalance(session: &Session, words: &[&str]) -> Outcome {
 fn start(session: &Session, name: &str, mode: DefragMode) -> Outcome {
     let change = Change::Rebalance { mode, task: Uuid::nil() };
     let prefix = format!("volume rebalance: {name}");
-    let id = session.change(name, change, false).map_err(|reason| Failure::failed(&prefix, &reason))?;
+    let id =
+        session.change(name, change, false).map_err(|reason| Failure::failed(&prefix, &reason))?;
     say(&format!(
         "{prefix}: success: Rebalance on {name} has been started successfully. Use rebalance status command to check status of the rebalance process.\nID: {}",
         id.unwrap_or_default()
@@ -45,8 +49,9 @@ fn tasks(session: &Session, name: &str, prefix: &str) -> Result<(Vec<Report>, bo
     let (volume, mut reports) =
         session.query(name, About::Status).map_err(|reason| Failure::failed(prefix, &reason))?;
     if volume.set_count() < 2 {
-        let why =
-            format!("Volume {name} is not a distribute volume or contains only 1 brick.\nNot performing rebalance");
+        let why = format!(
+            "Volume {name} is not a distribute volume or contains only 1 brick.\nNot performing rebalance"
+        );
         return Err(Failure::failed(prefix, &why));
     }
     if reports.iter().all(|r| r.task.is_none()) {
@@ -60,7 +65,8 @@ fn tasks(session: &Session, name: &str, prefix: &str) -> Result<(Vec<Report>, bo
 
 /// The table of progress.
 fn table(reports: &[Report]) -> String {
-    let all: Vec<(&str, &Task)> = reports.iter().filter_map(|r| Some((r.host.as_str(), r.task.as_ref()?))).collect();
+    let all: Vec<(&str, &Task)> =
+        reports.iter().filter_map(|r| Some((r.host.as_str(), r.task.as_ref()?))).collect();
     match all.first() {
         Some((_, task)) if task.mode == DefragMode::FixLayout => layout_table(&all),
         _ => files_table(&all),
@@ -74,12 +80,23 @@ fn files_table(all: &[(&str, &Task)]) -> String {
             "{node:>40} {files:>16} {size:>13} {scanned:>13} {failures:>13} {skipped:>13} {status:>20} {time:>18}\n"
         )
     };
-    let names = ["Node", "Rebalanced-files", "size", "scanned", "failures", "skipped", "status", "run time in h:m:s"];
+    let names = [
+        "Node",
+        "Rebalanced-files",
+        "size",
+        "scanned",
+        "failures",
+        "skipped",
+        "status",
+        "run time in h:m:s",
+    ];
     let rule = "-----------";
-    let mut out = head(names) + &head(["---------", rule, rule, rule, rule, rule, "------------", "--------------"]);
+    let mut out = head(names)
+        + &head(["---------", rule, rule, rule, rule, rule, "------------", "--------------"]);
     for (host, task) in all {
         let p = &task.progress;
-        let (size, status, (h, m, s)) = (human(p.size), state_label(task.mode, p.state), clock(p.seconds));
+        let (size, status, (h, m, s)) =
+            (human(p.size), state_label(task.mode, p.state), clock(p.seconds));
         let _ = writeln!(
             out,
             "{host:>40} {:>16} {size:>13} {:>13} {:>13} {:>13} {status:>20} {h:>8}:{m:02}:{s:02}",
@@ -93,7 +110,8 @@ fn layout_table(all: &[(&str, &Task)]) -> String {
     let mut out = format!("{:>35} {:>41} {:>27}\n", "Node", "status", "run time in h:m:s");
     let _ = writeln!(out, "{:>35} {:>41} {:>27}", "---------", "-----------", "------------");
     for (host, task) in all {
-        let (status, (h, m, s)) = (state_label(task.mode, task.progress.state), clock(task.progress.seconds));
+        let (status, (h, m, s)) =
+            (state_label(task.mode, task.progress.state), clock(task.progress.seconds));
         let _ = writeln!(out, "{host:>35} {status:>50} {h:>8}:{m:02}:{s:02}");
     }
     out
@@ -126,7 +144,13 @@ mod tests {
     /// The captured table, to the byte.
     #[test]
     fn rebalance_status_is_the_captured_table() {
-        let done = Defrag { files: 5, size: 10, scanned: 48, state: DefragState::Completed, ..Defrag::default() };
+        let done = Defrag {
+            files: 5,
+            size: 10,
+            scanned: 48,
+            state: DefragState::Completed,
+            ..Defrag::default()
+        };
         let runs = Defrag {
             files: 16,
             size: 56,
@@ -137,7 +161,10 @@ mod tests {
         };
         let expected = "                                    Node Rebalanced-files          size       scanned      failures       skipped               status  run time in h:m:s\n                               ---------      -----------   -----------   -----------   -----------   -----------         ------------     --------------\n                                   node2                5       10Bytes            48             0             0            completed        0:00:00\n                               localhost               16       56Bytes            58             0             0          in progress        0:00:01\n";
         let mode = DefragMode::Rebalance;
-        assert_eq!(table(&[report("node2", mode, done), report("localhost", mode, runs)]), expected);
+        assert_eq!(
+            table(&[report("node2", mode, done), report("localhost", mode, runs)]),
+            expected
+        );
     }
 
     /// fix-layout has a table of its own.
@@ -146,7 +173,10 @@ mod tests {
         let done = Defrag { state: DefragState::Completed, seconds: 3661, ..Defrag::default() };
         let text = table(&[report("localhost", DefragMode::FixLayout, done)]);
         let last = text.lines().last().unwrap();
-        assert_eq!(last, format!("{:>35} {:>50} {:>8}:01:01", "localhost", "fix-layout completed", 1));
+        assert_eq!(
+            last,
+            format!("{:>35} {:>50} {:>8}:01:01", "localhost", "fix-layout completed", 1)
+        );
     }
 
     /// Sizes as captured.

@@ -64,7 +64,12 @@ impl Session {
     }
 
     /// Asks for a change of a volume; gives the task that was begun.
-    pub fn change(&self, volume: &str, change: Change, force: bool) -> Result<Option<uuid::Uuid>, String> {
+    pub fn change(
+        &self,
+        volume: &str,
+        change: Change,
+        force: bool,
+    ) -> Result<Option<uuid::Uuid>, String> {
         self.ask(&CliChange { op: Op { volume: volume.into(), change, force } })
     }
 

@@ -13,10 +13,18 @@ const LINE: &str = "------------------------------------------------------------
 /// `volume status [V]`.
 pub fn status(session: &Session, words: &[&str]) -> Outcome {
     let names: Vec<String> = match words {
-        [] | ["all"] => session.volumes(None).map_err(Failure::Text)?.into_iter().map(|v| v.name).collect(),
+        [] | ["all"] => {
+            session.volumes(None).map_err(Failure::Text)?.into_iter().map(|v| v.name).collect()
+        }
         [name] => return show(session, name),
-        [_, word @ ("detail" | "clients" | "mem" | "inode" | "fd" | "callpool" | "tasks" | "client-list")] => {
-            return Err(Failure::Text(format!("gluster has `volume status <VOLNAME> {word}`, terrarium does not")));
+        [
+            _,
+            word @ ("detail" | "clients" | "mem" | "inode" | "fd" | "callpool" | "tasks"
+            | "client-list"),
+        ] => {
+            return Err(Failure::Text(format!(
+                "gluster has `volume status <VOLNAME> {word}`, terrarium does not"
+            )));
         }
         _ => return Err(Failure::Usage),
     };
@@ -48,7 +56,11 @@ pub fn by_brick(reports: &[Report]) -> Vec<&BrickReport> {
 /// The table of processes.
 fn table(volume: &Volume, reports: &[Report]) -> String {
     let mut out = format!("Status of volume: {}\n", volume.name);
-    let _ = writeln!(out, "{:<44}{:<10}{:<11}{:<8}Pid\n{LINE}", "Gluster process", "TCP Port", "RDMA Port", "Online");
+    let _ = writeln!(
+        out,
+        "{:<44}{:<10}{:<11}{:<8}Pid\n{LINE}",
+        "Gluster process", "TCP Port", "RDMA Port", "Online"
+    );
     for brick in by_brick(reports) {
         let Some(name) = volume.bricks.get(brick.index).map(|b| b.name()) else { continue };
         let port = brick.pid.map_or("N/A".into(), |_| brick.port.to_string());
@@ -57,7 +69,13 @@ fn table(volume: &Volume, reports: &[Report]) -> String {
     }
     for report in reports {
         if volume.is_replicated() {
-            row(&mut out, &format!("Self-heal Daemon on {}", report.host), "N/A", "N/A", report.healer);
+            row(
+                &mut out,
+                &format!("Self-heal Daemon on {}", report.host),
+                "N/A",
+                "N/A",
+                report.healer,
+            );
         }
     }
     out
@@ -85,8 +103,17 @@ fn tasks(volume: &Volume, reports: &[Report]) -> String {
     match task(reports) {
         None => out.push_str("There are no active volume tasks\n"),
         Some(task) => {
-            let _ = writeln!(out, "{:<20} : {:<20}\n{:<20} : {:<20}", "Task", "Rebalance", "ID", task.id);
-            let _ = writeln!(out, "{:<20} : {:<20}", "Status", state_label(task.mode, task.progress.state));
+            let _ = writeln!(
+                out,
+                "{:<20} : {:<20}\n{:<20} : {:<20}",
+                "Task", "Rebalance", "ID", task.id
+            );
+            let _ = writeln!(
+                out,
+                "{:<20} : {:<20}",
+                "Status",
+                state_label(task.mode, task.progress.state)
+            );
         }
     }
     out + " \n"

@@ -8,8 +8,10 @@ use crate::volume::glusterd::change::Change;
 use crate::volume::options::OPTIONS;
 
 const REPLICA_2: &str = "Replica 2 volumes are prone to split-brain. Use Arbiter or Replica 3 to avoid this. See: http://docs.gluster.org/en/latest/Administrator-Guide/Split-brain-and-ways-to-deal-with-it/.\nDo you still want to continue?\n";
-const STOP_QUESTION: &str = "Stopping volume will make its data inaccessible. Do you want to continue?";
-const DELETE_QUESTION: &str = "Deleting volume will erase all information about the volume. Do you want to continue?";
+const STOP_QUESTION: &str =
+    "Stopping volume will make its data inaccessible. Do you want to continue?";
+const DELETE_QUESTION: &str =
+    "Deleting volume will erase all information about the volume. Do you want to continue?";
 
 /// `[replica N] [transport tcp] BRICK… [force]` → copies of each file, bricks, whether it is forced.
 fn new_bricks(mut words: &[&str]) -> Result<(Option<usize>, Vec<Brick>, bool), Failure> {
@@ -28,8 +30,14 @@ fn new_bricks(mut words: &[&str]) -> Result<(Option<usize>, Vec<Brick>, bool), F
                 rest
             }
             ["transport", "tcp", rest @ ..] => rest,
-            [word @ ("arbiter" | "thin-arbiter" | "disperse" | "disperse-data" | "redundancy" | "transport"), ..] => {
-                let said = format!("terrarium has no `{word}` here, but `replica <COUNT>` and `transport tcp`");
+            [
+                word @ ("arbiter" | "thin-arbiter" | "disperse" | "disperse-data" | "redundancy"
+                | "transport"),
+                ..,
+            ] => {
+                let said = format!(
+                    "terrarium has no `{word}` here, but `replica <COUNT>` and `transport tcp`"
+                );
                 return Err(Failure::Text(said));
             }
             _ => break,
@@ -53,13 +61,18 @@ fn new_bricks(mut words: &[&str]) -> Result<(Option<usize>, Vec<Brick>, bool), F
 /// `HOST:/PATH`; doubled and trailing slashes go.
 fn brick(word: &str) -> Result<Brick, String> {
     let parts = word.rsplit_once(":/").filter(|(host, _)| !host.is_empty());
-    let (host, path) =
-        parts.ok_or_else(|| format!("Wrong brick type: {word}, use <HOSTNAME>:<export-dir-abs-path>"))?;
+    let (host, path) = parts
+        .ok_or_else(|| format!("Wrong brick type: {word}, use <HOSTNAME>:<export-dir-abs-path>"))?;
     if ["localhost", "127.0.0.1", "::1"].contains(&host) {
         return Err("Please provide a valid hostname/ip other than localhost, 127.0.0.1 or loopback address (0.0.0.0 to 0.255.255.255).".into());
     }
     let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
-    Ok(Brick { host: host.into(), path: format!("/{}", parts.join("/")), peer: Uuid::nil(), port: 0 })
+    Ok(Brick {
+        host: host.into(),
+        path: format!("/{}", parts.join("/")),
+        peer: Uuid::nil(),
+        port: 0,
+    })
 }
 
 fn check_name(name: &str) -> Result<(), &'static str> {
@@ -97,7 +110,13 @@ pub fn create(session: &Session, words: &[&str]) -> Outcome {
 }
 
 /// Changes a volume and says how that went: `volume start: gv0: success`.
-fn carry_out(session: &Session, verb: &str, name: &str, (change, force): (Change, bool), more: &str) -> Outcome {
+fn carry_out(
+    session: &Session,
+    verb: &str,
+    name: &str,
+    (change, force): (Change, bool),
+    more: &str,
+) -> Outcome {
     let command = format!("volume {verb}: {name}");
     match session.change(name, change, force) {
         Ok(_) => say(&format!("{command}: success{more}")),
@@ -142,7 +161,9 @@ pub fn add_brick(session: &Session, words: &[&str]) -> Outcome {
     let (name, rest) = words.split_first().ok_or(Failure::Usage)?;
     let (replica, bricks, force) = new_bricks(rest)?;
     if replica.is_some() {
-        return Err(Failure::Text("gluster can change the number of copies, terrarium cannot".into()));
+        return Err(Failure::Text(
+            "gluster can change the number of copies, terrarium cannot".into(),
+        ));
     }
     match session.change(name, Change::AddBrick(bricks), force) {
         Ok(_) => say("volume add-brick: success"),
@@ -154,13 +175,17 @@ pub fn add_brick(session: &Session, words: &[&str]) -> Outcome {
 pub fn set(session: &Session, words: &[&str]) -> Outcome {
     match words {
         ["help"] => {
-            OPTIONS.iter().for_each(|option| println!("Option: {}\nDefault Value: {}\n", option.key, option.default));
+            OPTIONS.iter().for_each(|option| {
+                println!("Option: {}\nDefault Value: {}\n", option.key, option.default)
+            });
             Ok(())
         }
-        [name, key, value] => match session.change(name, Change::Set((*key).into(), (*value).into()), false) {
-            Ok(_) => say("volume set: success"),
-            Err(reason) => Err(Failure::failed("volume set", &reason)),
-        },
+        [name, key, value] => {
+            match session.change(name, Change::Set((*key).into(), (*value).into()), false) {
+                Ok(_) => say("volume set: success"),
+                Err(reason) => Err(Failure::failed("volume set", &reason)),
+            }
+        }
         _ => Err(Failure::Usage),
     }
 }

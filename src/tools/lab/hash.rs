@@ -13,7 +13,9 @@ const WIDE: u64 = 32;
 /// What is to be said of a name, and of the directory that it would stand in.
 pub fn of(name: &str, dir: Option<&str>) -> Result<String, String> {
     if name.is_empty() || name.contains('/') {
-        return Err(format!("‘{name}’ is no name of a file: the hash is taken of the last part of a path alone"));
+        return Err(format!(
+            "‘{name}’ is no name of a file: the hash is taken of the last part of a path alone"
+        ));
     }
     let hash = hash::of_name(name.as_bytes());
     let munged = String::from_utf8_lossy(hash::munged(name.as_bytes())).into_owned();
@@ -70,7 +72,11 @@ fn ranges(pathinfo: &str) -> Option<Vec<Range>> {
     let one = |part: &str| {
         let words: Vec<&str> = part.split_whitespace().collect();
         let [subvolume, start, stop] = words[..] else { return None };
-        Some(Range { subvolume: subvolume.into(), start: start.parse().ok()?, stop: stop.parse().ok()? })
+        Some(Range {
+            subvolume: subvolume.into(),
+            start: start.parse().ok()?,
+            stop: stop.parse().ok()?,
+        })
     };
     let parts = layout.split(['(', ')']).map(str::trim).filter(|part| !part.is_empty());
     let mut ranges: Vec<Range> = parts.map(one).collect::<Option<_>>()?;
@@ -87,7 +93,10 @@ mod tests {
     fn the_range_that_holds_the_hash_is_marked() {
         let pathinfo = "((<DISTRIBUTE:gv0-dht> <POSIX(/b):server1:/b/>) (gv0-dht-layout (gv0-client-0 2147483647 4294967295) (gv0-client-1 0 2147483646)))";
         let ranges = ranges(pathinfo).unwrap();
-        assert_eq!(ranges[0], Range { subvolume: "gv0-client-1".into(), start: 0, stop: 0x7fff_fffe });
+        assert_eq!(
+            ranges[0],
+            Range { subvolume: "gv0-client-1".into(), start: 0, stop: 0x7fff_fffe }
+        );
         assert_eq!(
             ranges[1].drawn(u32::MAX, 12),
             "gv0-client-0  7fffffff-ffffffff  |...............================*|  <- here\n"
@@ -104,6 +113,9 @@ mod tests {
     fn a_name_is_no_path() {
         assert!(of("a/b", None).is_err());
         assert_eq!(of("hello", None).unwrap(), "hello  0xa7923147\n");
-        assert_eq!(of(".hello.Xy12Ab", None).unwrap(), ".hello.Xy12Ab  0xa7923147   (hashed as `hello`)\n");
+        assert_eq!(
+            of(".hello.Xy12Ab", None).unwrap(),
+            ".hello.Xy12Ab  0xa7923147   (hashed as `hello`)\n"
+        );
     }
 }

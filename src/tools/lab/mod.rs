@@ -32,7 +32,11 @@ pub fn main(args: &[OsString]) -> ExitCode {
     words.retain(|word| *word != "--json");
     let outcome = match words[..] {
         [] | ["help" | "--help" | "-h"] => Ok(help()),
-        ["help", verb] | [verb, "--help" | "-h"] if VERBS.iter().any(|(name, ..)| *name == verb) => Ok(help_of(verb)),
+        ["help", verb] | [verb, "--help" | "-h"]
+            if VERBS.iter().any(|(name, ..)| *name == verb) =>
+        {
+            Ok(help_of(verb))
+        }
         ["help", verb] => command(&[verb], json),
         ["on", server, _, ..] => on(server, &args[2..]),
         ["union"] => union(None),
@@ -60,24 +64,42 @@ fn completions(word: &str, before: &str) -> String {
         VERBS.iter().map(|(verb, ..)| (*verb).to_owned()).collect()
     } else {
         let status = status().unwrap_or_default();
-        status["processes"].as_array().into_iter().flatten().map(|process| status::word(&process["name"])).collect()
+        status["processes"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .map(|process| status::word(&process["name"]))
+            .collect()
     };
     names.into_iter().filter(|name| name.starts_with(word)).map(|name| name + "\n").collect()
 }
 
 fn help() -> String {
     let one = |(verb, form, _): &(&str, &str, &str)| {
-        Some(format!("  {:<31}{}\n", format!("{verb} {form}"), texts().find(&format!("lab-{verb}"))?))
+        Some(format!(
+            "  {:<31}{}\n",
+            format!("{verb} {form}"),
+            texts().find(&format!("lab-{verb}"))?
+        ))
     };
     let verbs: String = VERBS.iter().filter_map(one).collect();
-    format!("{}\n\n{verbs}\n{}\n{}\n", told("lab-help", &[]), told("lab-links", &[]), told("lab-json", &[]))
+    format!(
+        "{}\n\n{verbs}\n{}\n{}\n",
+        told("lab-help", &[]),
+        told("lab-links", &[]),
+        told("lab-json", &[])
+    )
 }
 
 fn help_of(verb: &str) -> String {
     let of_it = |(name, form, example): &(&str, &str, &str)| {
-        let links = if form.contains("LINKS") { told("lab-links", &[]) + "\n" } else { String::new() };
+        let links =
+            if form.contains("LINKS") { told("lab-links", &[]) + "\n" } else { String::new() };
         let what = texts().find(&format!("lab-{verb}")).unwrap_or_default();
-        format!("lab {name} {form}\n  {what}\n  {}\n{links}", told("lab-example", &[("example", example)]))
+        format!(
+            "lab {name} {form}\n  {what}\n  {}\n{links}",
+            told("lab-example", &[("example", example)])
+        )
     };
     VERBS.iter().filter(|(name, ..)| *name == verb).map(of_it).collect()
 }
@@ -90,8 +112,11 @@ fn command(words: &[&str], json: bool) -> Outcome {
     let command = Command::parse(words).map_err(|malformed| (2, malformed.to_string()))?;
     let client = connect()?;
     let run = || client.run("lab", command.clone());
-    let value = if let Command::Client(node, _) = &command { waiting::patiently(node, run) } else { run() };
-    value.map(|value| if json { format!("{value:#}\n") } else { plain(&command, &value) }).map_err(|why| (1, why))
+    let value =
+        if let Command::Client(node, _) = &command { waiting::patiently(node, run) } else { run() };
+    value
+        .map(|value| if json { format!("{value:#}\n") } else { plain(&command, &value) })
+        .map_err(|why| (1, why))
 }
 
 /// An answer as a person reads it.
@@ -116,14 +141,21 @@ fn plain(command: &Command, value: &Value) -> String {
 fn union(mountpoint: Option<&str>) -> Outcome {
     let client = connect()?;
     let ask = |mount: String| client.run("lab", Command::Ask(mount, vec!["union".into()]));
-    let whole = |at: &str| std::fs::canonicalize(at).map_or_else(|_| at.into(), |path| path.display().to_string());
+    let whole = |at: &str| {
+        std::fs::canonicalize(at).map_or_else(|_| at.into(), |path| path.display().to_string())
+    };
     let name = |at: &str| format!("mount:{}", whole(at.trim_start_matches("mount:")));
     let mounts = mountpoint.map_or_else(|| unions(&client), |at| Ok(vec![name(at)]));
     let told = mounts.and_then(|mounts| mounts.into_iter().map(ask).collect::<Result<Vec<_>, _>>());
     let line = |union: &Value| {
-        let branches =
-            union["branches"].as_array().into_iter().flatten().map(|branch| format!("  {}\n", status::word(branch)));
-        format!("{}  {}", status::word(&union["at"]), status::word(&union["options"])).trim_end().to_owned()
+        let branches = union["branches"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .map(|branch| format!("  {}\n", status::word(branch)));
+        format!("{}  {}", status::word(&union["at"]), status::word(&union["options"]))
+            .trim_end()
+            .to_owned()
             + "\n"
             + &branches.collect::<String>()
     };
@@ -133,7 +165,11 @@ fn union(mountpoint: Option<&str>) -> Outcome {
 /// The names of the union mounts that live.
 fn unions(client: &Client) -> Result<Vec<String>, String> {
     let status = client.run("lab", Command::Status)?;
-    let mounts = status["processes"].as_array().into_iter().flatten().filter(|process| process["role"] == "mount");
+    let mounts = status["processes"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter(|process| process["role"] == "mount");
     let alive = mounts.filter(|process| !process["pid"].is_null());
     Ok(alive.filter_map(|process| process["name"].as_str().map(str::to_string)).collect())
 }
@@ -142,19 +178,25 @@ fn unions(client: &Client) -> Result<Vec<String>, String> {
 /// of one thread may change its mount namespace, and the keeper's client has a thread.
 fn on(name: &str, command: &[OsString]) -> Outcome {
     // The servers have one table of processes.
-    if command.iter().any(|word| ["pkill", "killall"].iter().any(|all| word.to_string_lossy().contains(all))) {
+    if command
+        .iter()
+        .any(|word| ["pkill", "killall"].iter().any(|all| word.to_string_lossy().contains(all)))
+    {
         return Err((1, told("lab-kills-all", &[("server", name)])));
     }
     let holder = connect()?.run("lab", Command::Server(name.into())).map_err(|why| (1, why))?;
     let exe = format!("{}/terrarium", shims::BIN);
-    let error = process::Command::new(exe).args(["act-as", &holder.to_string()]).args(command).exec();
+    let error =
+        process::Command::new(exe).args(["act-as", &holder.to_string()]).args(command).exec();
     Err((125, error.to_string()))
 }
 
 /// `act-as HOLDER COMMAND…`: the command, or a shell, in the namespaces of the process HOLDER.
 pub fn run_as(args: &[OsString]) -> ExitCode {
     let Some((holder, command)) = args.split_first() else { return ExitCode::from(2) };
-    let Some(holder) = holder.to_str().and_then(|pid| pid.parse().ok()) else { return ExitCode::from(2) };
+    let Some(holder) = holder.to_str().and_then(|pid| pid.parse().ok()) else {
+        return ExitCode::from(2);
+    };
     if let Err(reason) = server::act_as(holder) {
         eprintln!("lab: {reason}");
         return ExitCode::from(125);
@@ -164,8 +206,11 @@ pub fn run_as(args: &[OsString]) -> ExitCode {
     let machine = nix::unistd::gethostname().unwrap_or_default();
     // Its start files would take our prompt away.
     let bare = (args.is_empty() && program.to_string_lossy().ends_with("bash")).then_some("--norc");
-    let error =
-        process::Command::new(program).args(bare).args(args).env("PS1", prompt(&machine.to_string_lossy())).exec();
+    let error = process::Command::new(program)
+        .args(bare)
+        .args(args)
+        .env("PS1", prompt(&machine.to_string_lossy()))
+        .exec();
     eprintln!("lab: ‘{}’: {error}", program.display());
     ExitCode::from(if error.kind() == std::io::ErrorKind::NotFound { 127 } else { 126 })
 }

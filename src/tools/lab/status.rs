@@ -24,8 +24,10 @@ pub fn plain(status: &Value) -> String {
     text += "\n";
     let all = list(status, "processes").filter(|p| p["role"] != "node" && p["role"] != "container");
     text += &rows(&["PROCESS", "ROLE", "PID", "STATE"], all.map(process));
-    text +=
-        &rows(&["CONTAINER", "STATE", "PID", "ROOT", "LAYERS AND MOUNTS"], list(status, "containers").map(container));
+    text += &rows(
+        &["CONTAINER", "STATE", "PID", "ROOT", "LAYERS AND MOUNTS"],
+        list(status, "containers").map(container),
+    );
     let waiting: Vec<&Value> = list(status, "waiting").collect();
     for one in waiting.iter().take(MESSAGES) {
         text += &(clip(&format!("{:<9} {}", word(&one["id"]), message(one)), WIDE) + "\n");
@@ -75,7 +77,8 @@ fn node(node: &Value) -> Vec<String> {
         (_, state) if *state == "paused" => told("role-paused", &[]),
         _ => word(&node["role"]),
     };
-    let rest = ["term", "commit", "last_index", "voted_for", "applied", "pid"].map(|field| word(&node[field]));
+    let rest = ["term", "commit", "last_index", "voted_for", "applied", "pid"]
+        .map(|field| word(&node[field]));
     [word(&node["name"]), role].into_iter().chain(rest).collect()
 }
 
@@ -90,7 +93,8 @@ fn process(process: &Value) -> Vec<String> {
 }
 
 fn container(container: &Value) -> Vec<String> {
-    let mounts = list(container, "mounts").map(|m| format!("{} {}", word(&m["target"]), word(&m["fstype"])));
+    let mounts =
+        list(container, "mounts").map(|m| format!("{} {}", word(&m["target"]), word(&m["fstype"])));
     let parts: Vec<String> = list(container, "layers").map(word).chain(mounts).collect();
     let rest = ["name", "state", "pid", "fstype"].map(|field| word(&container[field]));
     rest.into_iter().chain([parts.join(", ")]).collect()
@@ -101,23 +105,34 @@ fn links(status: &Value) -> String {
     let mut rules: BTreeMap<String, BTreeMap<String, BTreeSet<String>>> = BTreeMap::new();
     for link in list(status, "links") {
         let in_words = rule(&told, &serde_json::from_value(link.clone()).unwrap_or_default());
-        rules.entry(in_words).or_default().entry(word(&link["from"])).or_default().insert(word(&link["to"]));
+        rules
+            .entry(in_words)
+            .or_default()
+            .entry(word(&link["from"]))
+            .or_default()
+            .insert(word(&link["to"]));
     }
     let mut text = String::new();
     for (rule, ends) in &rules {
-        let with = |from: &String, to: &BTreeSet<String>| to.iter().chain([from]).cloned().collect::<BTreeSet<_>>();
+        let with = |from: &String, to: &BTreeSet<String>| {
+            to.iter().chain([from]).cloned().collect::<BTreeSet<_>>()
+        };
         let mut groups: BTreeMap<BTreeSet<String>, BTreeSet<String>> = BTreeMap::new();
         for (from, to) in ends {
             // Of a group in which each has links to all others, each is told to have one to the group.
             let group = with(from, to);
-            let is_whole =
-                group.len() > 2 && group.iter().all(|one| ends.get(one).is_some_and(|to| with(one, to) == group));
-            groups.entry(if is_whole { group } else { to.clone() }).or_default().insert(from.clone());
+            let is_whole = group.len() > 2
+                && group.iter().all(|one| ends.get(one).is_some_and(|to| with(one, to) == group));
+            groups
+                .entry(if is_whole { group } else { to.clone() })
+                .or_default()
+                .insert(from.clone());
         }
         for (to, from) in &groups {
             let back = groups.get(from) == Some(to);
             if !back || from <= to {
-                let group = |names: &BTreeSet<String>| names.iter().cloned().collect::<Vec<_>>().join(",");
+                let group =
+                    |names: &BTreeSet<String>| names.iter().cloned().collect::<Vec<_>>().join(",");
                 let arrow = if back { "<>" } else { ">" };
                 text += &format!("link {} {arrow} {}: {rule}\n", group(from), group(to));
             }
@@ -141,13 +156,18 @@ mod tests {
         };
         assert_eq!(cut(&["n1n2"]), ["n1 > n2"]);
         assert_eq!(cut(&["n1n3", "n2n3", "n3n1", "n3n2"]), ["n1,n2 <> n3"]);
-        assert_eq!(cut(&["n1n2", "n2n1", "n1n3", "n3n1", "n2n3", "n3n2"]), ["n1,n2,n3 <> n1,n2,n3"]);
+        assert_eq!(
+            cut(&["n1n2", "n2n1", "n1n3", "n3n1", "n2n3", "n3n2"]),
+            ["n1,n2,n3 <> n1,n2,n3"]
+        );
         assert_eq!(cut(&["n1n2", "n2n3"]), ["n1 > n2", "n2 > n3"]);
         assert_eq!(cut(&["n1n2", "n2n1", "n3n4", "n4n3"]), ["n1 <> n2", "n3 <> n4"]);
     }
 
     fn links_of(status: &serde_json::Value) -> Vec<String> {
         let text = links(status);
-        text.lines().map(|line| line["link ".len()..].split(':').next().unwrap_or_default().to_owned()).collect()
+        text.lines()
+            .map(|line| line["link ".len()..].split(':').next().unwrap_or_default().to_owned())
+            .collect()
     }
 }

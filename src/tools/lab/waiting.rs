@@ -33,17 +33,21 @@ pub fn patiently<T>(host: &str, request: impl FnOnce() -> T) -> T {
 
 /// Why a node does not answer. `None`: it is no node of this world.
 pub fn why(host: &str) -> Option<String> {
-    let (name, _) = machines::all().find(|(name, address)| name == host || address.to_string() == host)?;
+    let (name, _) =
+        machines::all().find(|(name, address)| name == host || address.to_string() == host)?;
     let status = Client::connect(&wire::socket_path()).ok()?.run("lab", Command::Status).ok()?;
     let (nodes, links) = (status["nodes"].as_array()?, status["links"].as_array()?);
     let node = nodes.iter().find(|node| node["name"] == *name)?;
     let is_between = |link: &Value, other: &Value| {
         let ends = [&link["from"], &link["to"]];
-        ends.contains(&&node["name"]) && ends.contains(&other) && (link["cut"] == true || link["held"] == true)
+        ends.contains(&&node["name"])
+            && ends.contains(&other)
+            && (link["cut"] == true || link["held"] == true)
     };
     let is_reached = |other: &&Value| {
         other["state"] == "running"
-            && (other["name"] == *name || !links.iter().any(|link| is_between(link, &other["name"])))
+            && (other["name"] == *name
+                || !links.iter().any(|link| is_between(link, &other["name"])))
     };
     let reached = nodes.iter().filter(is_reached).count();
     let id = match () {
@@ -54,6 +58,7 @@ pub fn why(host: &str) -> Option<String> {
         () if status["speed"] != 1.0 => "wait-slow",
         () => "wait-silent",
     };
-    let (reached, all, speed) = (reached.to_string(), nodes.len().to_string(), status["speed"].to_string());
+    let (reached, all, speed) =
+        (reached.to_string(), nodes.len().to_string(), status["speed"].to_string());
     Some(told(id, &[("name", &name), ("reached", &reached), ("all", &all), ("speed", &speed)]))
 }

@@ -34,8 +34,9 @@ impl Args {
 /// `lxc-attach`.
 pub fn attach(args: &[OsString]) -> ExitCode {
     let (place, command) = parse::<Args>("lxc-attach", args).split();
-    let status = Client::connect(&place)
-        .map(|client| client.and_then(|mut client| client.status().ok().map(|status| (client, status))));
+    let status = Client::connect(&place).map(|client| {
+        client.and_then(|mut client| client.status().ok().map(|status| (client, status)))
+    });
     match status {
         Err(e) => fail(&place, format!("cannot ask its monitor: {e}")),
         Ok(None) => {
@@ -55,8 +56,14 @@ mod tests {
     /// A name can be given in every way that LXC takes, and what follows is the command, options and all.
     #[test]
     fn every_spelling_of_a_name() {
-        for line in ["-n c1 -- ls -l", "--name=c1 -- ls -l", "--name c1 ls -l", "-nc1 ls -l", "c1 -- ls -l", "c1 ls -l"]
-        {
+        for line in [
+            "-n c1 -- ls -l",
+            "--name=c1 -- ls -l",
+            "--name c1 ls -l",
+            "-nc1 ls -l",
+            "c1 -- ls -l",
+            "c1 ls -l",
+        ] {
             let words = std::iter::once("lxc-attach").chain(line.split(' '));
             let (place, command) = Args::try_parse_from(words).unwrap().split();
             assert_eq!((&*place.name, command.join(" ").as_str()), ("c1", "ls -l"), "{line}");

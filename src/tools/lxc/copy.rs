@@ -13,7 +13,11 @@ use crate::container::runtime::store::ContainerDir;
 use crate::container::runtime::{Doing, Error, client, rootfs};
 
 #[derive(Parser, Debug)]
-#[command(name = "lxc-copy", about = "Copy a container", override_usage = "lxc-copy -n <NAME> -N <NEWNAME>")]
+#[command(
+    name = "lxc-copy",
+    about = "Copy a container",
+    override_usage = "lxc-copy -n <NAME> -N <NEWNAME>"
+)]
 struct Args {
     #[command(flatten)]
     which: Which,
@@ -32,7 +36,10 @@ pub fn copy(args: &[OsString]) -> ExitCode {
 
 fn check(from: &ContainerDir, to: &ContainerDir) -> Result<(), Error> {
     if !from.is_defined() {
-        return Err(Error::said(format!("Container is not defined ({} is not there)", from.config_path().display())));
+        return Err(Error::said(format!(
+            "Container is not defined ({} is not there)",
+            from.config_path().display()
+        )));
     }
     if !is_name(&to.name) {
         return Err(Error::said(format!("`{}` cannot be a container's name", to.name)));
@@ -50,7 +57,8 @@ fn make(from: &ContainerDir, to: &ContainerDir) -> Result<(), Error> {
     let root = from.spec()?.rootfs;
     fs::create_dir_all(to.dir()).doing(|| format!("make {}", to.dir().display()))?;
     let rootfs = to.dir().join("rootfs");
-    let made = rootfs::copy_tree(Path::new(&root), &rootfs).doing(|| format!("copy {root} to {}", rootfs.display()));
+    let made = rootfs::copy_tree(Path::new(&root), &rootfs)
+        .doing(|| format!("copy {root} to {}", rootfs.display()));
     let made = made.and_then(|()| write_config(from, to, &format!("dir:{}", rootfs.display())));
     if made.is_err() {
         let _ = fs::remove_dir_all(to.dir());

@@ -18,7 +18,11 @@ use crate::world::reporter::Introduction;
 use crate::world::{Reporter, What, wire};
 
 #[derive(Parser, Debug)]
-#[command(name = "lxc-create", about = "Make a container", override_usage = "lxc-create -n <NAME> -t <TEMPLATE>")]
+#[command(
+    name = "lxc-create",
+    about = "Make a container",
+    override_usage = "lxc-create -n <NAME> -t <TEMPLATE>"
+)]
 struct Create {
     #[command(flatten)]
     which: Which,
@@ -80,23 +84,31 @@ fn write(place: &ContainerDir, template: &str, recipe: &Recipe) -> Result<u64, E
     let bytes = rootfs::make(recipe, Path::new(&rootfs))?;
     print!("{}", recipe.says);
     let config = image::config(template, &place.name, &format!("dir:{rootfs}"), &base_config());
-    fs::write(place.config_path(), config).doing(|| format!("write {}", place.config_path().display()))?;
+    fs::write(place.config_path(), config)
+        .doing(|| format!("write {}", place.config_path().display()))?;
     Ok(bytes)
 }
 
 /// The machine's own default, as far as it is about us: what it would leave out is left out now.
 fn base_config() -> String {
     let text = fs::read_to_string("/etc/lxc/default.conf").unwrap_or_default();
-    let ours =
-        |line: &&str| !line.trim_start().starts_with("lxc.apparmor") && !line.trim_start().starts_with("lxc.net.");
-    text.lines().filter(ours).filter(|l| !l.trim().is_empty()).fold(String::new(), |all, l| all + l + "\n")
+    let ours = |line: &&str| {
+        !line.trim_start().starts_with("lxc.apparmor") && !line.trim_start().starts_with("lxc.net.")
+    };
+    text.lines()
+        .filter(ours)
+        .filter(|l| !l.trim().is_empty())
+        .fold(String::new(), |all, l| all + l + "\n")
 }
 
 /// The small root that a template stands for (`download -- -d ubuntu` is our own `ubuntu`).
 fn recipe_of(place: &ContainerDir, template: &str, options: &[String]) -> Result<Recipe, Error> {
     let dist = options.iter().skip_while(|word| !["-d", "--dist"].contains(&word.as_str())).nth(1);
-    let style = if template == "download" { dist.map_or("debian", String::as_str) } else { template };
-    let there = || format!("there is no network here, and no `{style}`; there are: {}", TEMPLATES.join(" "));
+    let style =
+        if template == "download" { dist.map_or("debian", String::as_str) } else { template };
+    let there = || {
+        format!("there is no network here, and no `{style}`; there are: {}", TEMPLATES.join(" "))
+    };
     Recipe::of(style, &place.name, &rootfs::host()).ok_or_else(|| Error::said(there()))
 }
 

@@ -63,7 +63,9 @@ pub fn ls(args: &[OsString]) -> ExitCode {
             return ExitCode::FAILURE;
         }
         Ok(names) if names.is_empty() => {}
-        Ok(names) if asked.fancy => say(&table(&COLUMNS, &names.into_iter().map(row).collect::<Vec<_>>())),
+        Ok(names) if asked.fancy => {
+            say(&table(&COLUMNS, &names.into_iter().map(row).collect::<Vec<_>>()))
+        }
         Ok(names) => say(&(names.join(if asked.line { "\n" } else { " " }) + "\n")),
     }
     ExitCode::SUCCESS
@@ -100,7 +102,8 @@ pub fn info(args: &[OsString]) -> ExitCode {
         (runs && (all || ips), "IP", bare(&status)),
     ];
     for (_, label, values) in fields.iter().filter(|(wanted, ..)| *wanted) {
-        let label = if no_humanize { String::new() } else { format!("{:<16}", format!("{label}:")) };
+        let label =
+            if no_humanize { String::new() } else { format!("{:<16}", format!("{label}:")) };
         values.iter().for_each(|value| say(&format!("{label}{value}\n")));
     }
     ExitCode::SUCCESS

@@ -34,11 +34,17 @@ pub fn start(args: &[OsString]) -> ExitCode {
     let Args { which, command, foreground, .. } = parse("lxc-start", args);
     let place = which.place();
     if foreground {
-        return fail(&place, "a container has no console here: leave out -F; lxc-attach gives a shell in it");
+        return fail(
+            &place,
+            "a container has no console here: leave out -F; lxc-attach gives a shell in it",
+        );
     }
     if !place.is_defined() {
         let path = place.config_path();
-        return fail(&place, format!("No container config specified ({} is not there)", path.display()));
+        return fail(
+            &place,
+            format!("No container config specified ({} is not there)", path.display()),
+        );
     }
     if client::is_running(&place) {
         say(&place, "Container is already running");

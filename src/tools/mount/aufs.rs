@@ -44,16 +44,23 @@ pub fn main(args: &[OsString]) -> ExitCode {
     let done = if parsed.has("remount") {
         remount(options, &parsed, &target)
     } else {
-        session::mount(session::Request { source: source.clone(), target: target.clone(), options: parsed })
+        session::mount(session::Request {
+            source: source.clone(),
+            target: target.clone(),
+            options: parsed,
+        })
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
-        Err(refused) => fail(32, &format!("{}: {} [{:?}]", target.display(), refused.why, refused.errno)),
+        Err(refused) => {
+            fail(32, &format!("{}: {} [{:?}]", target.display(), refused.why, refused.errno))
+        }
     }
 }
 
 fn remount(options: String, parsed: &options::Options, target: &Path) -> Result<(), Refused> {
-    let cwd = std::env::current_dir().map_err(|e| Refused::of(&e, format!("the current directory: {e}")))?;
+    let cwd = std::env::current_dir()
+        .map_err(|e| Refused::of(&e, format!("the current directory: {e}")))?;
     let asked = control::Asked::Remount { options, cwd: cwd.to_string_lossy().into_owned() };
     attach::remount_kernel(target, parsed)?;
     control::ask(target, &asked)

@@ -47,7 +47,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
         }
         Err(why) => {
             let busy = why.raw_os_error() == Some(libc::EBUSY);
-            let hint = if busy { " (somebody works in it; `umount -l` lets them finish)" } else { "" };
+            let hint =
+                if busy { " (somebody works in it; `umount -l` lets them finish)" } else { "" };
             eprintln!("umount: {}: {why}{hint}", target.display());
             ExitCode::from(32)
         }

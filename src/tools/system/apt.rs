@@ -21,12 +21,15 @@ pub fn main(args: &[OsString]) -> ExitCode {
     let packages: Vec<&str> = plain.collect();
     match verb {
         "install" | "reinstall" => install(&packages),
-        "update" | "upgrade" | "dist-upgrade" | "full-upgrade" | "autoremove" | "clean" | "autoclean" => {
+        "update" | "upgrade" | "dist-upgrade" | "full-upgrade" | "autoremove" | "clean"
+        | "autoclean" => {
             println!("Nothing to do: a world has no network and needs no packages.");
             ExitCode::SUCCESS
         }
         "" => {
-            println!("usage: apt install PACKAGE…\nIn a world the tools are there already; apt says which.");
+            println!(
+                "usage: apt install PACKAGE…\nIn a world the tools are there already; apt says which."
+            );
             ExitCode::SUCCESS
         }
         other => {
@@ -37,7 +40,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
 }
 
 fn install(packages: &[&str]) -> ExitCode {
-    let (there, missing): (Vec<&str>, Vec<&str>) = packages.iter().partition(|package| is_there(package));
+    let (there, missing): (Vec<&str>, Vec<&str>) =
+        packages.iter().partition(|package| is_there(package));
     there.iter().for_each(|package| println!("{package} is already there."));
     for package in &missing {
         eprintln!(
@@ -51,7 +55,8 @@ fn install(packages: &[&str]) -> ExitCode {
 fn is_there(package: &str) -> bool {
     let package = package.split(['=', '/', ':']).next().unwrap_or(package);
     let path = std::env::var("PATH").unwrap_or_default();
-    THERE.split(' ').any(|there| there == package) || path.split(':').any(|dir| Path::new(dir).join(package).is_file())
+    THERE.split(' ').any(|there| there == package)
+        || path.split(':').any(|dir| Path::new(dir).join(package).is_file())
 }
 
 #[cfg(test)]

@@ -33,7 +33,13 @@ struct Get {
     #[arg(short, long)]
     dump: bool,
     /// Attributes with this in their names, or after `^` at their beginning; `-` is all of them
-    #[arg(short = 'm', long = "match", value_name = "PATTERN", default_value = "^user\\.", allow_hyphen_values = true)]
+    #[arg(
+        short = 'm',
+        long = "match",
+        value_name = "PATTERN",
+        default_value = "^user\\.",
+        allow_hyphen_values = true
+    )]
     pattern: String,
     /// How values are written
     #[arg(short, long, value_enum, ignore_case = true)]
@@ -75,7 +81,10 @@ pub fn get(args: &[OsString]) -> ExitCode {
     let options: Get = super::parse("getfattr", args);
     let pattern = plain(&options.pattern);
     if pattern.contains(['[', '(', '|', '*', '+', '?', '$']) {
-        eprintln!("getfattr: {}: terrarium takes a part of a name here, or `^` and its beginning", options.pattern);
+        eprintln!(
+            "getfattr: {}: terrarium takes a part of a name here, or `^` and its beginning",
+            options.pattern
+        );
         return ExitCode::FAILURE;
     }
     let mut said = Said::default();
@@ -95,7 +104,9 @@ fn plain(pattern: &str) -> String {
 }
 
 fn matches(pattern: &str, name: &str) -> bool {
-    pattern.strip_prefix('^').map_or_else(|| name.contains(pattern), |begin| name.starts_with(begin))
+    pattern
+        .strip_prefix('^')
+        .map_or_else(|| name.contains(pattern), |begin| name.starts_with(begin))
 }
 
 /// What is said once, however many files there are.
@@ -110,7 +121,8 @@ fn show(options: &Get, pattern: &str, file: &OsString, said: &mut Said) -> Resul
     let failed = |e: io::Error| format!("getfattr: {shown}: {}", words(&e));
     let pairs = match &options.name {
         Some(name) => vec![
-            named(file, name.as_bytes()).map_err(|e| format!("{shown}: {}: {}", name.to_string_lossy(), words(&e)))?,
+            named(file, name.as_bytes())
+                .map_err(|e| format!("{shown}: {}: {}", name.to_string_lossy(), words(&e)))?,
         ],
         None => matching(options, pattern, file).map_err(failed)?,
     };
@@ -141,7 +153,10 @@ type Pair = (Vec<u8>, Option<Vec<u8>>);
 
 /// One attribute; a `trusted.` one of a volume is looked for under `user.` too.
 fn named(file: &OsString, key: &[u8]) -> io::Result<Pair> {
-    let other = key.strip_prefix(b"trusted.").map(|rest| [b"user.", rest].concat()).filter(|k| is_internal(k));
+    let other = key
+        .strip_prefix(b"trusted.")
+        .map(|rest| [b"user.", rest].concat())
+        .filter(|k| is_internal(k));
     let value = match (value(file, key), other) {
         (Err(_), Some(other)) => value(file, &other)?,
         (outcome, _) => outcome?,
@@ -221,7 +236,9 @@ pub fn set(args: &[OsString]) -> ExitCode {
 fn decoded(typed: &[u8]) -> Result<Vec<u8>, String> {
     let text = String::from_utf8_lossy(typed);
     if let Some(hex) = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")) {
-        let byte = |pair: &[u8]| std::str::from_utf8(pair).ok().and_then(|p| u8::from_str_radix(p, 16).ok());
+        let byte = |pair: &[u8]| {
+            std::str::from_utf8(pair).ok().and_then(|p| u8::from_str_radix(p, 16).ok())
+        };
         let bytes = hex.as_bytes().chunks(2).map(|pair| byte(pair).filter(|_| pair.len() == 2));
         return bytes.collect::<Option<_>>().ok_or_else(|| format!("bad input encoding: {text}"));
     }

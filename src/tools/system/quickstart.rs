@@ -19,7 +19,9 @@ pub fn modprobe(args: &[OsString]) -> ExitCode {
     let wanted = names.iter().filter(|name| !name.starts_with('-'));
     let missing: Vec<&String> = wanted.filter(|name| !THERE.contains(&name.as_str())).collect();
     for name in &missing {
-        eprintln!("modprobe: {name}: no module can be loaded from inside a world; it needs none for the homework");
+        eprintln!(
+            "modprobe: {name}: no module can be loaded from inside a world; it needs none for the homework"
+        );
     }
     ExitCode::from(u8::from(!missing.is_empty()))
 }
@@ -39,7 +41,11 @@ pub fn repository(_: &[OsString]) -> ExitCode {
 
 /// `ssh`: the servers of a world are reached without.
 pub fn ssh(args: &[OsString]) -> ExitCode {
-    let words: Vec<_> = args.iter().map(|word| word.to_string_lossy()).filter(|word| !word.starts_with('-')).collect();
+    let words: Vec<_> = args
+        .iter()
+        .map(|word| word.to_string_lossy())
+        .filter(|word| !word.starts_with('-'))
+        .collect();
     let server = words.first().and_then(|word| word.rsplit('@').next()).unwrap_or("server2");
     eprintln!("ssh: the servers here have no sshd. Instead: lab on {server} COMMAND");
     ExitCode::from(255)
@@ -52,10 +58,14 @@ const EDITORS: &[&str] = &["vim", "vi", "nano", "nvim", "emacs", "ed"];
 pub fn editor(args: &[OsString]) -> ExitCode {
     let called = super::own_name();
     let chosen = std::env::var_os("EDITOR").filter(|own| !own.is_empty());
-    let wanted = std::iter::once(called.clone()).chain(chosen).chain(EDITORS.iter().map(OsString::from));
+    let wanted =
+        std::iter::once(called.clone()).chain(chosen).chain(EDITORS.iter().map(OsString::from));
     let found = wanted.filter_map(|name| real(Path::new(&name)).map(|path| (name, path))).next();
     let Some((name, path)) = found else {
-        eprintln!("{}: this machine has no editor; `sed -i` and `cat > FILE` change files too", called.display());
+        eprintln!(
+            "{}: this machine has no editor; `sed -i` and `cat > FILE` change files too",
+            called.display()
+        );
         return ExitCode::from(127);
     };
     if name != called {

@@ -20,7 +20,11 @@ use crate::tools::lab::waiting;
 use crate::tools::output::{say, texts, told};
 
 #[derive(Parser, Debug)]
-#[command(name = "redis-cli", about = "Ask a Raft node: redis-cli -h n1 SET x 5", disable_help_flag = true)]
+#[command(
+    name = "redis-cli",
+    about = "Ask a Raft node: redis-cli -h n1 SET x 5",
+    disable_help_flag = true
+)]
 struct Cli {
     /// The node
     #[arg(short = 'h', value_name = "HOST", default_value = "127.0.0.1")]
@@ -70,7 +74,9 @@ fn converse(cli: &Cli) -> Result<(), String> {
     prompt();
     for line in stdin().lock().lines().map_while(Result::ok) {
         match words(&line) {
-            Some(words) if matches!(words.first().map(String::as_str), Some("quit" | "exit")) => return Ok(()),
+            Some(words) if matches!(words.first().map(String::as_str), Some("quit" | "exit")) => {
+                return Ok(());
+            }
             Some(words) if words.is_empty() => {}
             Some(words) => node.answer(cli, &words)?,
             None => println!("{}", told("redis-cli-quote", &[])),
@@ -111,17 +117,21 @@ impl Node {
             Reply::Error(text) => Reply::Error(texts().of_english(&text).into()),
             other => other,
         };
-        say(&(if stdout().is_terminal() && !cli.raw { with_kind(&reply) } else { raw(&reply) } + "\n"));
+        say(&(if stdout().is_terminal() && !cli.raw { with_kind(&reply) } else { raw(&reply) }
+            + "\n"));
         Ok(())
     }
 
     fn ask(&mut self, words: &[String]) -> std::io::Result<Reply> {
-        let words = words.iter().map(|word| Reply::BulkString(word.clone().into_bytes().into())).collect();
+        let words =
+            words.iter().map(|word| Reply::BulkString(word.clone().into_bytes().into())).collect();
         let mut request = BytesMut::new();
         extend_encode(&mut request, &Reply::Array(words), false).map_err(std::io::Error::other)?;
         self.stream.write_all(&request)?;
         loop {
-            if let Some((reply, ..)) = decode_bytes_mut(&mut self.buffer).map_err(std::io::Error::other)? {
+            if let Some((reply, ..)) =
+                decode_bytes_mut(&mut self.buffer).map_err(std::io::Error::other)?
+            {
                 return Ok(reply);
             }
             let mut some = [0; 4096];
@@ -136,7 +146,9 @@ impl Node {
 /// An answer as it is. (No node answers with a list.)
 fn raw(reply: &Reply) -> String {
     match reply {
-        Reply::SimpleString(text) | Reply::BulkString(text) => String::from_utf8_lossy(text).into_owned(),
+        Reply::SimpleString(text) | Reply::BulkString(text) => {
+            String::from_utf8_lossy(text).into_owned()
+        }
         Reply::Error(text) => text.to_string(),
         Reply::Integer(number) => number.to_string(),
         Reply::Null | Reply::Array(_) => String::new(),
@@ -182,7 +194,10 @@ mod tests {
     fn answers_are_told_as_redis_cli_tells_them() {
         let text = Reply::BulkString("tea".into());
         assert_eq!((with_kind(&text), raw(&text)), ("\"tea\"".into(), "tea".into()));
-        assert_eq!((with_kind(&Reply::Null), with_kind(&Reply::Integer(7))), ("(nil)".into(), "(integer) 7".into()));
+        assert_eq!(
+            (with_kind(&Reply::Null), with_kind(&Reply::Integer(7))),
+            ("(nil)".into(), "(integer) 7".into())
+        );
         assert_eq!(with_kind(&Reply::Error("ERR no".into())), "(error) ERR no");
     }
 

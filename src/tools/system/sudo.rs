@@ -86,11 +86,18 @@ mod tests {
         let sudo = |line: &str| Sudo::try_parse_from(line.split(' ')).unwrap();
         assert_eq!(sudo("sudo lxc-create -t debian -n aufstest1").command.len(), 5);
         assert_eq!(sudo("sudo -E -u root -- ls -i").command, ["ls", "-i"]);
-        assert_eq!(sudo("sudo DEBIAN_FRONTEND=noninteractive apt-get install -y lxc").command.len(), 5);
+        assert_eq!(
+            sudo("sudo DEBIAN_FRONTEND=noninteractive apt-get install -y lxc").command.len(),
+            5
+        );
         assert!(sudo("sudo -i").login && sudo("sudo -s").shell);
         assert!(
-            Sudo::try_parse_from(["sudo", "--frobnicate", "ls"]).is_err() && Sudo::try_parse_from(["sudo"]).is_err()
+            Sudo::try_parse_from(["sudo", "--frobnicate", "ls"]).is_err()
+                && Sudo::try_parse_from(["sudo"]).is_err()
         );
-        assert_eq!(Su::try_parse_from(["su", "-", "root", "-c", "mount -a"]).unwrap().words, ["-", "root"]);
+        assert_eq!(
+            Su::try_parse_from(["su", "-", "root", "-c", "mount -a"]).unwrap().words,
+            ["-", "root"]
+        );
     }
 }

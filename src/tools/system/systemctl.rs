@@ -22,7 +22,8 @@ const LXC: &[&str] = &["lxc", "lxc-net", "lxcfs"];
 /// `systemctl VERB UNIT…`.
 pub fn systemctl(args: &[OsString]) -> ExitCode {
     let words: Vec<String> = args.iter().map(|a| a.to_string_lossy().into_owned()).collect();
-    let plain: Vec<&str> = words.iter().filter(|w| !w.starts_with('-')).map(String::as_str).collect();
+    let plain: Vec<&str> =
+        words.iter().filter(|w| !w.starts_with('-')).map(String::as_str).collect();
     match plain.as_slice() {
         ["daemon-reload" | "daemon-reexec"] => ExitCode::SUCCESS,
         [verb, _, ..] => all(verb, &plain[1..], words.iter().any(|w| w == "--now")),
@@ -58,7 +59,9 @@ fn all(verb: &str, units: &[&str], now: bool) -> ExitCode {
         if GLUSTERD.contains(&name) || LXC.contains(&name) {
             return act(verb, name, GLUSTERD.contains(&name));
         }
-        eprintln!("Failed to {verb} {unit}: Unit {unit} not found (units of a world: glusterd, lxc).");
+        eprintln!(
+            "Failed to {verb} {unit}: Unit {unit} not found (units of a world: glusterd, lxc)."
+        );
         5
     });
     ExitCode::from(codes.max().unwrap_or(0))
@@ -73,11 +76,16 @@ fn act(verb: &str, name: &str, is_glusterd: bool) -> u8 {
         "stop" if is_glusterd => stop(),
         "start" | "restart" | "stop" | "enable" | "disable" => 0,
         "status" | "is-active" => {
-            println!("{name}\n     Active: {}", if pid.is_some() { "active (running)" } else { "inactive (dead)" });
+            println!(
+                "{name}\n     Active: {}",
+                if pid.is_some() { "active (running)" } else { "inactive (dead)" }
+            );
             if pid.is_some() { 0 } else { 3 }
         }
         other => {
-            eprintln!("Unknown command verb {other} (in a world: start, stop, restart, status, enable, disable).");
+            eprintln!(
+                "Unknown command verb {other} (in a world: start, stop, restart, status, enable, disable)."
+            );
             1
         }
     }

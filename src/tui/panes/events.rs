@@ -47,7 +47,9 @@ pub fn is_story(event: &Event) -> bool {
     use crate::container::ContainerEvent::Room;
     use crate::raft::RaftEvent::{Applied, Committed, Progress, State, Timer, Votes};
     match &event.what {
-        What::Raft(Timer { .. } | Votes { .. } | Progress { .. } | Applied { .. } | Committed { index: 0 }) => false,
+        What::Raft(
+            Timer { .. } | Votes { .. } | Progress { .. } | Applied { .. } | Committed { index: 0 },
+        ) => false,
         What::Raft(State { why, .. }) => !["boot", "watched"].contains(&why.as_str()),
         What::Disk(_) | What::Opened { .. } => false,
         What::Volume(VolumeEvent::Pool { .. } | VolumeEvent::Connection { up: true, .. }) => false,
@@ -65,9 +67,15 @@ pub fn is_story(event: &Event) -> bool {
 pub fn decides(world: &World, event: &Event) -> bool {
     use crate::raft::RaftEvent::{Committed, Refused, State, Truncated, Vote};
     use crate::volume::VolumeEvent::{Healed, SplitBrain};
-    let turns = |era: &Era| era.leader == event.who && (era.from == event.at || era.until == Some(event.at));
+    let turns = |era: &Era| {
+        era.leader == event.who && (era.from == event.at || era.until == Some(event.at))
+    };
     match &event.what {
-        What::Raft(State { .. }) | What::Process(Process::Ended { .. }) if world.raft.eras.iter().any(turns) => true,
+        What::Raft(State { .. }) | What::Process(Process::Ended { .. })
+            if world.raft.eras.iter().any(turns) =>
+        {
+            true
+        }
         // Who stood for election, and hears that another has won.
         What::Raft(State { role: Role::Follower, voted_for, why, .. }) => {
             why == "found_leader" && voted_for.as_ref() == Some(&event.who)
@@ -75,7 +83,9 @@ pub fn decides(world: &World, event: &Event) -> bool {
         // The no-op of a new term commits what older ones left, if nobody knows that yet.
         What::Raft(Committed { index }) => world.raft.nodes.get(&event.who).is_some_and(|node| {
             let is_new = |entry: &EntryView| {
-                let knows = |(name, other): (&Name, &Node)| *name != event.who && other.settled >= entry.index;
+                let knows = |(name, other): (&Name, &Node)| {
+                    *name != event.who && other.settled >= entry.index
+                };
                 entry.index == *index || !world.raft.nodes.iter().any(knows)
             };
             node.role == Role::Leader && written(node, *index).is_some_and(is_new)
@@ -83,7 +93,9 @@ pub fn decides(world: &World, event: &Event) -> bool {
         What::Raft(Vote { granted: false, .. } | Refused { .. } | Truncated { .. })
         | What::Volume(Healed { .. } | SplitBrain { .. }) => true,
         What::Union(happened) => matches!(happened, CopiedUp { .. } | WhiteoutMade { .. }),
-        What::Process(Process::Ended { .. }) => world.processes.get(&event.who).is_some_and(|one| one.role == "brick"),
+        What::Process(Process::Ended { .. }) => {
+            world.processes.get(&event.who).is_some_and(|one| one.role == "brick")
+        }
         _ => false,
     }
 }
@@ -96,7 +108,8 @@ pub fn written(node: &Node, index: Index) -> Option<&EntryView> {
 fn lines(scene: &Scene<'_>, width: usize, height: usize) -> Vec<Line<'static>> {
     // How the stage was set is nobody's story.
     let set = if scene.past { 0 } else { scene.begun().0 };
-    let mut story: Vec<&Event> = scene.world.recent.iter().filter(|e| e.seq > set && is_story(e)).collect();
+    let mut story: Vec<&Event> =
+        scene.world.recent.iter().filter(|e| e.seq > set && is_story(e)).collect();
     story.sort_by_key(|event| event.began());
     if story.is_empty() {
         return wrap(&Line::from(scene.span(Paint::Dim, scene.tr("events-empty"))), width);
@@ -134,7 +147,11 @@ pub(crate) fn names<'a>(events: impl Iterator<Item = &'a Event>, width: usize) -
 /// A reporter's name, without what its events tell anyway; none where it is the world itself, or a person.
 fn short(who: &str) -> &str {
     let who = who.trim_end_matches("/glusterd");
-    if matches!(who, "keeper" | "shell") { "" } else { who.strip_prefix("container:").unwrap_or(who) }
+    if matches!(who, "keeper" | "shell") {
+        ""
+    } else {
+        who.strip_prefix("container:").unwrap_or(who)
+    }
 }
 
 /// One event: when (as the world's clock shows it), who (in so many columns), what.
@@ -155,7 +172,8 @@ pub(crate) fn line(scene: &Scene<'_>, event: &Event, names: usize, width: usize)
 pub fn refuses(event: &Event) -> bool {
     use crate::raft::RaftEvent::{Refused, Vote};
     match &event.what {
-        What::Raft(Refused { .. } | Vote { granted: false, .. }) | What::Command { refused: Some(_), .. } => true,
+        What::Raft(Refused { .. } | Vote { granted: false, .. })
+        | What::Command { refused: Some(_), .. } => true,
         What::Typed { status, .. } => *status != 0,
         _ => false,
     }
@@ -166,7 +184,9 @@ pub fn refuses(event: &Event) -> bool {
 fn stops(event: &Event) -> Option<([&str; 2], bool)> {
     match &event.what {
         What::Process(Process::Recipe(_)) => None,
-        What::Process(process) => Some(([&event.who, ""], matches!(process, Process::Ended { .. } | Process::Paused))),
+        What::Process(process) => {
+            Some(([&event.who, ""], matches!(process, Process::Ended { .. } | Process::Paused)))
+        }
         What::Link(Link::Rule { from, to, rule }) => Some(([from, to], !rule.is_clear())),
         What::Clock { frozen, .. } => Some((["", ""], *frozen)),
         _ => None,
@@ -176,8 +196,12 @@ fn stops(event: &Event) -> Option<([&str; 2], bool)> {
 /// What was broken once this had happened, the newest first: who had ended or stood still, and which ways were not clear.
 fn broken<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
     let mut seen = BTreeSet::new();
-    let standing = once(event).chain(before(scene, event)).filter(|other| !matches!(other.what, What::Clock { .. }));
-    standing.filter(|&other| stops(other).is_some_and(|(what, stops)| seen.insert(what) && stops)).collect()
+    let standing = once(event)
+        .chain(before(scene, event))
+        .filter(|other| !matches!(other.what, What::Clock { .. }));
+    standing
+        .filter(|&other| stops(other).is_some_and(|(what, stops)| seen.insert(what) && stops))
+        .collect()
 }
 
 /// What was done that is why nodes were down or cut off when this happened, the first on top. Of storage, what was stopped, started, and
@@ -196,7 +220,10 @@ pub fn breaks<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
         _ => false,
     };
     let done: Vec<_> = if scene.world.raft.nodes.is_empty() {
-        before(scene, event).filter(|other| (other.seq > step) == (event.seq > step)).filter(acts).collect()
+        before(scene, event)
+            .filter(|other| (other.seq > step) == (event.seq > step))
+            .filter(acts)
+            .collect()
     } else {
         broken(scene, event).into_iter().map(|one| command(scene, one).unwrap_or(one)).collect()
     };
@@ -209,11 +236,15 @@ pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> 
     let about = |event: &&Event| is_story(event) && chosen.is_none_or(|name| event.who == *name);
     let story = || world.recent.iter().rev().take_while(|event| !event.what.renews()).filter(about);
     // Who stopped or cut off a node since asks about that.
-    let breaks = |event: &Event| stops(event).is_some_and(|([who, _], _)| world.raft.nodes.contains_key(who));
-    let fresh =
-        |event: &&Event| event.at + FRESH > world.at && (refuses(event) || !decides(world, event) && !breaks(event));
+    let breaks = |event: &Event| {
+        stops(event).is_some_and(|([who, _], _)| world.raft.nodes.contains_key(who))
+    };
+    let fresh = |event: &&Event| {
+        event.at + FRESH > world.at && (refuses(event) || !decides(world, event) && !breaks(event))
+    };
     let refusal = story().take_while(fresh).find(|event| refuses(event));
-    let causes = |id: &EventId| world.recent.iter().rev().any(|other| other.id == *id && is_story(other));
+    let causes =
+        |id: &EventId| world.recent.iter().rev().any(|other| other.id == *id && is_story(other));
     let is_big = |event: &&Event| match &event.what {
         _ if decides(world, event) => true,
         What::Raft(happened) => matches!(happened, RaftEvent::State { role: Role::Candidate, .. }),
@@ -226,7 +257,9 @@ pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> 
 /// have happened. An unknown cause ends it.
 pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
     let (mut chain, mut acts): (Vec<&Event>, Vec<&Event>) = Default::default();
-    let began = known(scene).find(|event| event.seq < seq && event.what.renews()).map_or(0, |event| event.seq);
+    let began = known(scene)
+        .find(|event| event.seq < seq && event.what.renews())
+        .map_or(0, |event| event.seq);
     let mut next = known(scene).find(|event| event.seq == seq);
     let at = next.map_or(0, |event| event.at);
     let is_here = |event: &&Event| event.seq > began && event.began() <= at;
@@ -252,7 +285,10 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
     }
     for act in acts.into_iter().filter(is_here) {
         if chain.iter().all(|other| other.seq != act.seq) {
-            chain.insert(chain.iter().position(|other| other.seq < act.seq).unwrap_or(chain.len()), act);
+            chain.insert(
+                chain.iter().position(|other| other.seq < act.seq).unwrap_or(chain.len()),
+                act,
+            );
         }
     }
     // What was sent is told by what came of it.
@@ -271,7 +307,10 @@ fn majority<'a>(scene: &Scene<'a>, first: &'a Event, until: u64) -> Vec<&'a Even
     let (mut acts, mut lacks) = (Vec::new(), false);
     let since = scene.ui.past.events().filter(|event| event.seq > first.seq && event.seq <= until);
     let counts = |event: &&Event| {
-        matches!(event.what, What::Process(_) | What::Link(Link::Rule { .. }) | What::Raft(RaftEvent::Booted { .. }))
+        matches!(
+            event.what,
+            What::Process(_) | What::Link(Link::Rule { .. }) | What::Raft(RaftEvent::Booted { .. })
+        )
     };
     for event in once(first).chain(since.filter(counts)) {
         then.world.apply(event);
@@ -301,17 +340,29 @@ fn voted<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
 /// Of an entry that is removed: who asked for it, and how the leader won whose log it conflicts with.
 fn overwritten<'a>(scene: &Scene<'a>, event: &Event) -> Vec<&'a Event> {
     let What::Raft(RaftEvent::Truncated { from }) = &event.what else { return Vec::new() };
-    let entry = before(scene, event).filter(|other| other.who == event.who).find_map(|other| match &other.what {
-        What::Raft(RaftEvent::Appended { entries }) => entries.iter().find(|entry| entry.index == *from),
-        _ => None,
-    });
+    let entry =
+        before(scene, event).filter(|other| other.who == event.who).find_map(|other| match &other
+            .what
+        {
+            What::Raft(RaftEvent::Appended { entries }) => {
+                entries.iter().find(|entry| entry.index == *from)
+            }
+            _ => None,
+        });
     let asks = |other: &&Event| match &other.what {
         What::Raft(RaftEvent::Asked { text, .. }) => entry.is_some_and(|entry| entry.text == *text),
         _ => false,
     };
-    let wins = |other: &&Event| matches!(other.what, What::Raft(RaftEvent::State { role: Role::Leader, .. }));
+    let wins = |other: &&Event| {
+        matches!(other.what, What::Raft(RaftEvent::State { role: Role::Leader, .. }))
+    };
     let asked = before(scene, event).find(asks).map(|asked| unsaid(scene, asked).unwrap_or(asked));
-    before(scene, event).find(wins).into_iter().flat_map(|won| chain(scene, won.seq)).chain(asked).collect()
+    before(scene, event)
+        .find(wins)
+        .into_iter()
+        .flat_map(|won| chain(scene, won.seq))
+        .chain(asked)
+        .collect()
 }
 
 /// What the sender of a message knew before, and the one who heard it knows since: a term, or an entry.
@@ -331,13 +382,20 @@ fn told<'a>(scene: &Scene<'a>, heard: &Event, message: &Message) -> Option<&'a E
 
 /// The commands without which an effect would still wait for its cause: the clock, one of both or the way between them stood still, or
 /// the message was let go by hand.
-fn let_go<'a>(scene: &Scene<'a>, (cause, effect): (&Event, &Event), message: Option<&Message>) -> Vec<&'a Event> {
-    let (from, to) = message.map_or((&effect.who, &effect.who), |message| (&message.from, &message.to));
+fn let_go<'a>(
+    scene: &Scene<'a>,
+    (cause, effect): (&Event, &Event),
+    message: Option<&Message>,
+) -> Vec<&'a Event> {
+    let (from, to) =
+        message.map_or((&effect.who, &effect.who), |message| (&message.from, &message.to));
     let ways = [["", ""], [from, ""], [to, ""], [from, to]];
     let stood = |event, way| before(scene, event).filter_map(stops).find(|(what, _)| *what == way);
     let lets = known(scene).filter(|event| match (&event.what, stops(event)) {
         (What::Link(Link::Delivered { id }), _) => message.is_some_and(|message| message.id == *id),
-        (_, Some((way, false))) if ways.contains(&way) && (cause.seq..effect.seq).contains(&event.seq) => {
+        (_, Some((way, false)))
+            if ways.contains(&way) && (cause.seq..effect.seq).contains(&event.seq) =>
+        {
             stood(event, way).is_some_and(|(_, stood)| stood)
         }
         _ => false,
@@ -347,7 +405,8 @@ fn let_go<'a>(scene: &Scene<'a>, (cause, effect): (&Event, &Event), message: Opt
 
 /// The command for which something was done, if it was for one that a person gave.
 fn command<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
-    recorded(scene, event).filter(|cause| matches!(cause.what, What::Command { .. }) && is_story(cause))
+    recorded(scene, event)
+        .filter(|cause| matches!(cause.what, What::Command { .. }) && is_story(cause))
 }
 
 /// What the world and who watches it still know, the newest first. Somebody may tell of a cause after what came of it was seen.
@@ -368,23 +427,38 @@ fn unsaid<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
     let named = match &event.what {
         What::Raft(RaftEvent::State { role: Role::Candidate, .. }) => {
             let leader = before(scene, event).find_map(|other| match &other.what {
-                What::Raft(RaftEvent::State { leader, .. }) if other.who == event.who => leader.as_ref(),
+                What::Raft(RaftEvent::State { leader, .. }) if other.who == event.who => {
+                    leader.as_ref()
+                }
                 _ => None,
             })?;
             let ways = [[leader.as_str(), ""], [leader, &event.who]];
-            let silences = |other: &&Event| stops(other).is_some_and(|(what, _)| ways.contains(&what));
-            let until = scene.world.raft.eras.iter().rfind(|era| era.leader == *leader).and_then(|era| era.until);
-            let ended = || before(scene, event).find(|other| other.who == *leader && Some(other.at) == until);
+            let silences =
+                |other: &&Event| stops(other).is_some_and(|(what, _)| ways.contains(&what));
+            let until = scene
+                .world
+                .raft
+                .eras
+                .iter()
+                .rfind(|era| era.leader == *leader)
+                .and_then(|era| era.until);
+            let ended = || {
+                before(scene, event).find(|other| other.who == *leader && Some(other.at) == until)
+            };
             let silent = || broken(scene, event).into_iter().filter(silences);
             // Where some messages pass, that is why only if there is nothing else.
             let passes = |other: &&Event| match &other.what {
                 What::Link(Link::Rule { rule, .. }) => !rule.cut && !rule.held && rule.loss < 100,
                 _ => false,
             };
-            return silent().rfind(|other| !passes(other)).or_else(ended).or_else(|| silent().next_back());
+            return silent()
+                .rfind(|other| !passes(other))
+                .or_else(ended)
+                .or_else(|| silent().next_back());
         }
         What::Raft(RaftEvent::Booted { .. }) => {
-            return before(scene, event).find(|other| stops(other) == Some(([&event.who, ""], false)));
+            return before(scene, event)
+                .find(|other| stops(other) == Some(([&event.who, ""], false)));
         }
         What::Raft(RaftEvent::Asked { text, .. }) => text,
         // Whoever changes many files names them by a pattern, or by their folder.
@@ -392,8 +466,11 @@ fn unsaid<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
         What::Process(_) | What::Container(_) => &event.who,
         _ => return None,
     };
-    let names =
-        |line: &str| named.split(['/', ':']).any(|name| name.is_empty() == named.is_empty() && line.contains(name));
+    let names = |line: &str| {
+        named
+            .split(['/', ':'])
+            .any(|name| name.is_empty() == named.is_empty() && line.contains(name))
+    };
     let ran = known(scene).filter(|other| match &other.what {
         What::Typed { line, .. } => (other.began()..=other.at).contains(&event.at) && names(line),
         _ => false,
@@ -405,6 +482,7 @@ fn unsaid<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
 /// started anew counts from one again.
 fn recorded<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
     let id = event.cause.as_ref()?;
-    let sends = |other: &Event| matches!(&other.what, What::Link(Link::Sent(message)) if message.id == *id);
+    let sends =
+        |other: &Event| matches!(&other.what, What::Link(Link::Sent(message)) if message.id == *id);
     known(scene).find(|other| other.at <= event.at && (other.id == *id || sends(other)))
 }

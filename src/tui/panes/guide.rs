@@ -40,7 +40,11 @@ pub fn page(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     ground(scene, area, buffer, Paint::Pane);
     let (text, lines, now) = parts(scene, area);
     scrolled(scene, &lines, scroll(scene), text, buffer);
-    let below = Rect { y: text.bottom() + 1, height: margin(area).bottom().saturating_sub(text.bottom() + 1), ..text };
+    let below = Rect {
+        y: text.bottom() + 1,
+        height: margin(area).bottom().saturating_sub(text.bottom() + 1),
+        ..text
+    };
     put_lines(buffer, below, &lines[now]);
 }
 
@@ -76,14 +80,19 @@ fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usiz
         // Over the question as many paragraphs as there is room for, or else the end of one.
         () => {
             let room = asks.end.saturating_sub(most).clamp(matters.start, asks.start);
-            (room..asks.start).find(|row| *row > 0 && lines[row - 1].width() == 0).unwrap_or(room)..asks.end
+            (room..asks.start).find(|row| *row > 0 && lines[row - 1].width() == 0).unwrap_or(room)
+                ..asks.end
         }
     };
     let now = now.start.min(lines.len())..now.end.min(lines.len());
     let first = scroll.min((lines.len() + 1).saturating_sub(height));
     // Its last row may tell that there is more.
     let last = (first + height).saturating_sub(usize::from(lines.len() > first + height));
-    if lines.len() <= height || height < 4 || (first <= now.start && now.end <= last) || now.is_empty() {
+    if lines.len() <= height
+        || height < 4
+        || (first <= now.start && now.end <= last)
+        || now.is_empty()
+    {
         return (inside, lines, 0..0);
     }
     let rows = now.len().min(most);
@@ -92,7 +101,11 @@ fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usiz
 }
 
 /// The step in short, for so many columns and rows: what it is about and what matters now, and the question that one answers.
-pub fn brief(scene: &Scene<'_>, width: u16, height: u16) -> (Vec<Line<'static>>, Vec<Line<'static>>) {
+pub fn brief(
+    scene: &Scene<'_>,
+    width: u16,
+    height: u16,
+) -> (Vec<Line<'static>>, Vec<Line<'static>>) {
     let Some(lesson) = &scene.ui.lesson else { return Default::default() };
     let lang = scene.ui.texts.lang();
     let mut page = Page { scene, width: usize::from(width).saturating_sub(2), lines: Vec::new() };
@@ -113,7 +126,9 @@ pub fn brief(scene: &Scene<'_>, width: u16, height: u16) -> (Vec<Line<'static>>,
         lines.into_iter().take_while(|line| line.width() > 0).collect::<Vec<_>>()
     };
     let goal = lesson.goal(lang);
-    let about = Some(about(&goal)).filter(|about| about.len() <= 2).unwrap_or_else(|| about(sentence(&goal)));
+    let about = Some(about(&goal))
+        .filter(|about| about.len() <= 2)
+        .unwrap_or_else(|| about(sentence(&goal)));
     let read = page.lines.len()..page.lines.len() + about.len();
     page.lines.extend(about);
     match &matter {
@@ -121,8 +136,14 @@ pub fn brief(scene: &Scene<'_>, width: u16, height: u16) -> (Vec<Line<'static>>,
         Some(Matter::Hint) => page.markdown(lesson.hints(lang).last().map_or("", String::as_str)),
         Some(Matter::Answer(id)) => {
             page.markdown(&lesson.mistake(lang).unwrap_or_default());
-            let is_new = |said: &&QuestionLine| said.id == *id && open.as_ref().is_none_or(|open| open.id != *id);
-            lesson.questions(lang).iter().filter(is_new).for_each(|said| page.word(said, open.is_none()));
+            let is_new = |said: &&QuestionLine| {
+                said.id == *id && open.as_ref().is_none_or(|open| open.id != *id)
+            };
+            lesson
+                .questions(lang)
+                .iter()
+                .filter(is_new)
+                .for_each(|said| page.word(said, open.is_none()));
         }
         None | Some(Matter::Returned) if open.is_none() => {
             let next = lesson.commands(lang).into_iter().find(|command| !command.done);
@@ -158,7 +179,9 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
     page.gap();
     page.phase(&lesson.phase);
     page.gap();
-    if let Some(text) = lesson.returned(lang).filter(|_| scene.ui.matters() == Some(Matter::Returned)) {
+    if let Some(text) =
+        lesson.returned(lang).filter(|_| scene.ui.matters() == Some(Matter::Returned))
+    {
         page.markdown(&text);
         page.gap();
     }
@@ -173,8 +196,10 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
     }
     // What is new stands next to what is asked.
     let is_new = |question: &QuestionLine| matter == Some(Matter::Answer(question.id.clone()));
-    let mut said: Vec<&QuestionLine> =
-        questions.iter().filter(|question| question.chosen.is_some() && open.as_ref() != Some(question)).collect();
+    let mut said: Vec<&QuestionLine> = questions
+        .iter()
+        .filter(|question| question.chosen.is_some() && open.as_ref() != Some(question))
+        .collect();
     said.sort_by_key(|question| is_new(question));
     for question in said {
         let first = page.begin();
@@ -192,7 +217,10 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
             matters.end = if matters.is_empty() { 0 } else { page.lines.len() };
             page.gap();
         }
-        let probes = lesson.probes(lang).into_iter().filter(|probe| questions.iter().all(|q| q.ask != probe.hoped));
+        let probes = lesson
+            .probes(lang)
+            .into_iter()
+            .filter(|probe| questions.iter().all(|q| q.ask != probe.hoped));
         probes.for_each(|probe| page.probe(&probe));
         matters = if matter == Some(Matter::Reason) { first..page.lines.len() } else { matters };
         for text in lesson.hints(lang) {
@@ -224,7 +252,8 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
 
 /// What was chosen, in words.
 fn chosen(question: &QuestionLine) -> &str {
-    let chosen = question.choices.iter().find(|(choice, _)| question.chosen.as_ref() == Some(choice));
+    let chosen =
+        question.choices.iter().find(|(choice, _)| question.chosen.as_ref() == Some(choice));
     chosen.map_or("", |(_, text)| text)
 }
 
@@ -263,7 +292,9 @@ impl Page<'_> {
         let lang = self.scene.ui.texts.lang();
         if lesson.mistake.is_none() {
             let questions = lesson.questions(lang);
-            let failed = |p: &&ProbeLine| p.passed == Some(false) && questions.iter().all(|q| q.ask != p.hoped);
+            let failed = |p: &&ProbeLine| {
+                p.passed == Some(false) && questions.iter().all(|q| q.ask != p.hoped)
+            };
             lesson.probes(lang).iter().filter(failed).take(1).for_each(|probe| self.probe(probe));
         }
         self.markdown(&lesson.mistake(lang).unwrap_or_default());
@@ -291,7 +322,9 @@ impl Page<'_> {
     fn word(&mut self, question: &QuestionLine, room: bool) {
         let (scene, choice) = (self.scene, chosen(question));
         match &question.outcome {
-            Outcome::AsSaid(_) => self.behind(scene.span(Paint::Good, format!("✓ {choice}  ")), &question.because),
+            Outcome::AsSaid(_) => {
+                self.behind(scene.span(Paint::Good, format!("✓ {choice}  ")), &question.because)
+            }
             Outcome::NotYet(to_do) => {
                 let then = if room { to_do.as_str() } else { "" };
                 let noted = scene.ui.texts.with("question-noted", &[("then", then.into())]);
@@ -307,22 +340,35 @@ impl Page<'_> {
     }
 
     /// A digit that answers, and its choice; each that was said and came out otherwise is crossed.
-    fn choice(&self, question: &QuestionLine, digit: char, (choice, text): &(String, String)) -> [Span<'static>; 2] {
+    fn choice(
+        &self,
+        question: &QuestionLine,
+        digit: char,
+        (choice, text): &(String, String),
+    ) -> [Span<'static>; 2] {
         // Before a hall all are bright until one is chosen, and look like keys only while they are.
-        let chosen = question.chosen.as_ref().map_or(self.scene.ui.hall.is_some(), |chosen| chosen == choice);
+        let chosen = question
+            .chosen
+            .as_ref()
+            .map_or(self.scene.ui.hall.is_some(), |chosen| chosen == choice);
         let is_lit = chosen && question.chosen.is_some() || self.scene.ui.hears();
         let missed = question.missed.contains(choice);
-        let lit = |style: ratatui::style::Style| if chosen { style.add_modifier(Modifier::BOLD) } else { style };
+        let lit = |style: ratatui::style::Style| {
+            if chosen { style.add_modifier(Modifier::BOLD) } else { style }
+        };
         let ink = if chosen { Paint::Bright } else { Paint::Dim };
         let ink = if missed { Paint::Bad } else { ink };
-        let (front, back) = if chosen { (Paint::Ink, Paint::Text) } else { (Paint::Text, Paint::Raised) };
+        let (front, back) =
+            if chosen { (Paint::Ink, Paint::Text) } else { (Paint::Text, Paint::Raised) };
         let ground = if is_lit { self.scene.on(front, back) } else { self.scene.of(ink) };
         let thin = if self.scene.ui.hall.is_some() { Modifier::BOLD } else { Modifier::empty() };
         let ink = ratatui::style::Style { add_modifier: thin, ..self.scene.of(ink) };
         // A number that is its own digit stands there once.
-        let rest = text.strip_prefix(digit).filter(|rest| !rest.starts_with(|c: char| c.is_ascii_digit()));
+        let rest =
+            text.strip_prefix(digit).filter(|rest| !rest.starts_with(|c: char| c.is_ascii_digit()));
         let text = rest.map_or(text.as_str(), str::trim_start);
-        let text = if text.is_empty() { String::new() } else { format!(" {text}") } + if missed { " ✗" } else { "" };
+        let text = if text.is_empty() { String::new() } else { format!(" {text}") }
+            + if missed { " ✗" } else { "" };
         [Span::styled(format!(" {digit} "), lit(ground)), Span::styled(text, ink)]
     }
 
@@ -332,11 +378,15 @@ impl Page<'_> {
         self.markdown(&question.ask);
         if self.scene.ui.hall.is_some() {
             let bright = self.scene.of(Paint::Bright);
-            self.lines[first..].iter_mut().flat_map(|line| &mut line.spans).for_each(|span| span.style = bright);
+            self.lines[first..]
+                .iter_mut()
+                .flat_map(|line| &mut line.spans)
+                .for_each(|span| span.style = bright);
         }
         let is_told = self.scene.ui.hall.is_none() || self.scene.ui.was_answered_last(question);
         if matches!(question.outcome, Outcome::Otherwise(_)) && is_told {
-            let missed = self.scene.ui.texts.with("question-missed", &[("choice", chosen(question).into())]);
+            let missed =
+                self.scene.ui.texts.with("question-missed", &[("choice", chosen(question).into())]);
             self.behind(self.scene.span(Paint::Bad, missed + "  "), &question.against);
         }
     }
@@ -345,12 +395,15 @@ impl Page<'_> {
     fn question_in_rows(&mut self, question: &QuestionLine) {
         self.ask(question);
         let choices = question.choices.iter().zip(digits(question));
-        let choices: Vec<_> = choices.map(|(choice, digit)| self.choice(question, digit, choice)).collect();
+        let choices: Vec<_> =
+            choices.map(|(choice, digit)| self.choice(question, digit, choice)).collect();
         let needs = |choice: &[Span<'_>; 2]| 3 + choice.iter().map(Span::width).sum::<usize>();
         // They stand behind the question if all fit there; behind an explanation, and before a hall, never.
         let all = choices.iter().map(needs).sum::<usize>().saturating_sub(3);
-        let is_told = self.scene.ui.hall.is_some() || matches!(question.outcome, Outcome::Otherwise(_));
-        let beside = self.lines.last().is_some_and(|last| !is_told && last.width() + 3 + all <= self.width);
+        let is_told =
+            self.scene.ui.hall.is_some() || matches!(question.outcome, Outcome::Otherwise(_));
+        let beside =
+            self.lines.last().is_some_and(|last| !is_told && last.width() + 3 + all <= self.width);
         let is_close = all <= self.width || self.scene.ui.is_narrow();
         for (i, choice) in choices.into_iter().enumerate() {
             let joins = if i == 0 { beside } else { is_close };
@@ -369,7 +422,8 @@ impl Page<'_> {
             None if probe.looking => ("▸", Paint::Bright),
             None => return,
         };
-        let missing = || self.scene.ui.texts.with("check-missing", &[("text", probe.hoped.as_str().into())]);
+        let missing =
+            || self.scene.ui.texts.with("check-missing", &[("text", probe.hoped.as_str().into())]);
         let hoped = match probe.passed {
             _ if probe.looking => self.scene.tr("check-running"),
             Some(false) if !probe.saw.is_empty() => missing(),
@@ -401,8 +455,16 @@ impl Page<'_> {
                 self.text(Paint::Bad, &text);
             }
             Phase::Passed if self.scene.ui.is_last_step() => {
-                let tells = self.scene.ui.lesson.as_ref().is_some_and(|lesson| !lesson.lab.explain.is_empty());
-                self.text(Paint::Good, &self.scene.tr(if tells { "guide-finished-tell" } else { "guide-finished" }));
+                let tells = self
+                    .scene
+                    .ui
+                    .lesson
+                    .as_ref()
+                    .is_some_and(|lesson| !lesson.lab.explain.is_empty());
+                self.text(
+                    Paint::Good,
+                    &self.scene.tr(if tells { "guide-finished-tell" } else { "guide-finished" }),
+                );
             }
             Phase::Passed | Phase::Acting | Phase::Checking => {}
         }

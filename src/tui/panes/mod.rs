@@ -33,7 +33,11 @@ pub struct Pane {
     pub draw: fn(&Scene<'_>, Rect, &mut Buffer),
 }
 
-const fn pane(id: PaneId, matters: fn(&World) -> bool, draw: fn(&Scene<'_>, Rect, &mut Buffer)) -> Pane {
+const fn pane(
+    id: PaneId,
+    matters: fn(&World) -> bool,
+    draw: fn(&Scene<'_>, Rect, &mut Buffer),
+) -> Pane {
     Pane { id, matters, draw }
 }
 
@@ -58,8 +62,10 @@ pub fn order(world: &World, ui: &Ui) -> Vec<PaneId> {
     let about = ui.picture();
     let mut panes: Vec<PaneId> = about.into_iter().collect();
     // The picture of containers has the union or the volume that they use.
-    let drawn =
-        |id| about == Some(id) || (about == Some(PaneId::Container) && [PaneId::Union, PaneId::Volume].contains(&id));
+    let drawn = |id| {
+        about == Some(id)
+            || (about == Some(PaneId::Container) && [PaneId::Union, PaneId::Volume].contains(&id))
+    };
     panes.extend(PANES.iter().filter(|p| !drawn(p.id) && (p.matters)(world)).map(|p| p.id));
     let turned = ui.turned % panes.len();
     panes.rotate_left(turned);
@@ -104,7 +110,8 @@ pub fn put_lines(buffer: &mut Buffer, area: Rect, lines: &[Line<'_>]) {
     for (line, y) in lines.iter().zip(area.top()..) {
         put_line(buffer, place, y, line);
         let text = line.to_string();
-        let within_word = text.trim_end().strip_suffix('\\').is_some_and(|text| !text.ends_with(' '));
+        let within_word =
+            text.trim_end().strip_suffix('\\').is_some_and(|text| !text.ends_with(' '));
         place = if within_word { Rect { x: 0, width: area.right(), ..area } } else { area };
     }
 }
@@ -117,7 +124,13 @@ pub fn margin(area: Rect) -> Rect {
 }
 
 /// Lines from where they are scrolled to; where some are left, the last row says so, and which key shows them.
-pub fn scrolled(scene: &Scene<'_>, lines: &[Line<'_>], scroll: usize, area: Rect, buffer: &mut Buffer) {
+pub fn scrolled(
+    scene: &Scene<'_>,
+    lines: &[Line<'_>],
+    scroll: usize,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
     let height = usize::from(area.height);
     let first = scroll.min(lines.len().saturating_sub(height.saturating_sub(1).max(1)));
     let first = if lines.len() <= height { 0 } else { first };

@@ -17,14 +17,30 @@ pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let Some(screen) = scene.ui.shell.screen() else { return };
     for row in 0..area.height {
         for column in 0..area.width {
-            let Some(cell) = screen.cell(row, column).filter(|cell| cell.has_contents()) else { continue };
+            let Some(cell) = screen.cell(row, column).filter(|cell| cell.has_contents()) else {
+                continue;
+            };
             if !cell.is_wide_continuation() && (!cell.is_wide() || column + 1 < area.width) {
-                put(buffer, area, area.x + column, area.y + row, cell.contents(), style(scene, cell));
+                put(
+                    buffer,
+                    area,
+                    area.x + column,
+                    area.y + row,
+                    cell.contents(),
+                    style(scene, cell),
+                );
             }
         }
     }
     if scene.ui.shell.ended() {
-        put(buffer, area, area.x, area.bottom().saturating_sub(1), &scene.tr("shell-ended"), scene.of(Paint::Dim));
+        put(
+            buffer,
+            area,
+            area.x,
+            area.bottom().saturating_sub(1),
+            &scene.tr("shell-ended"),
+            scene.of(Paint::Dim),
+        );
     } else if let Some(at) = cursor(scene.ui, area) {
         offer(scene, at, area, buffer);
     }
@@ -34,7 +50,9 @@ pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
 /// is. What has no room ends in dots: Tab takes all of it.
 fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut Buffer) {
     let out = || scene.ui.shell.is_another().then(|| (String::new(), Offer::Wait("offer-exit")));
-    let Some((typed, offer)) = scene.ui.shell.prompt().zip(scene.ui.offer()).or_else(out) else { return };
+    let Some((typed, offer)) = scene.ui.shell.prompt().zip(scene.ui.offer()).or_else(out) else {
+        return;
+    };
     let rest = match &offer {
         Offer::Line(line) => line.strip_prefix(&typed).map(str::to_owned),
         Offer::Do(Verb::Next) if scene.ui.lesson.as_ref().is_some_and(|lesson| lesson.goes_on) => {
@@ -43,8 +61,13 @@ fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut
         Offer::Do(verb) => typed.is_empty().then(|| scene.tr(&format!("offer-{}", verb.name()))),
         Offer::Wait(id) => typed.is_empty().then(|| scene.tr(id)),
     };
-    let Some(mut rest) = rest.filter(|it| !it.is_empty() && !scene.ui.lent && scene.ui.hall.is_none()) else { return };
-    let room = usize::from(area.right() - x) + usize::from(area.width) * usize::from(area.bottom() - y - 1);
+    let Some(mut rest) =
+        rest.filter(|it| !it.is_empty() && !scene.ui.lent && scene.ui.hall.is_none())
+    else {
+        return;
+    };
+    let room = usize::from(area.right() - x)
+        + usize::from(area.width) * usize::from(area.bottom() - y - 1);
     if columns(&rest) + 7 > room {
         rest = format!("{}⋅⋅", head(&rest, room.saturating_sub(9)));
     }
@@ -56,7 +79,14 @@ fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut
     }
     if typed.is_empty() && !matches!(offer, Offer::Wait(_)) {
         (x, y) = if x + 7 > area.right() { (area.x, y + 1) } else { (x + 2, y) };
-        put(buffer, area, x, y, " Tab ", scene.on(Paint::Ink, Paint::Good).add_modifier(Modifier::BOLD));
+        put(
+            buffer,
+            area,
+            x,
+            y,
+            " Tab ",
+            scene.on(Paint::Ink, Paint::Good).add_modifier(Modifier::BOLD),
+        );
     }
 }
 
@@ -64,7 +94,8 @@ fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut
 pub fn cursor(ui: &Ui, area: Rect) -> Option<(u16, u16)> {
     let screen = ui.shell.screen().filter(|s| !s.hide_cursor() && s.scrollback() == 0)?;
     let (row, column) = screen.cursor_position();
-    (row < area.height && column < area.width && !ui.shell.ended()).then_some((area.x + column, area.y + row))
+    (row < area.height && column < area.width && !ui.shell.ended())
+        .then_some((area.x + column, area.y + row))
 }
 
 fn style(scene: &Scene<'_>, cell: &vt100::Cell) -> Style {
@@ -74,7 +105,8 @@ fn style(scene: &Scene<'_>, cell: &vt100::Cell) -> Style {
         vt100::Color::Rgb(r, g, b) if !plain => Some(Color::Rgb(r, g, b)),
         _ => None,
     };
-    let mut style = Style { fg: colour(cell.fgcolor()), bg: colour(cell.bgcolor()), ..Style::default() };
+    let mut style =
+        Style { fg: colour(cell.fgcolor()), bg: colour(cell.bgcolor()), ..Style::default() };
     for (on, modifier) in [
         (cell.bold(), Modifier::BOLD),
         (cell.dim(), Modifier::DIM),

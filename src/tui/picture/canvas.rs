@@ -70,7 +70,8 @@ impl<'a> Canvas<'a> {
     /// A dot of the mask. One cell has one colour: that of its last dot.
     pub fn dot(&mut self, (x, y): Dot, style: Style) {
         let (x, y) = (x.round().max(0.0) as u16, y.round().max(0.0) as u16);
-        let bit = [[0x01, 0x08], [0x02, 0x10], [0x04, 0x20], [0x40, 0x80]][usize::from(y % 4)][usize::from(x % 2)];
+        let bit = [[0x01, 0x08], [0x02, 0x10], [0x04, 0x20], [0x40, 0x80]][usize::from(y % 4)]
+            [usize::from(x % 2)];
         let cell = self.dots.entry((x / 2, y / 4)).or_default();
         *cell = (cell.0 | bit, style);
     }

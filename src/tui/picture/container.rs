@@ -28,7 +28,8 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let air = u16::from(area.height >= AIRY);
     rest = Rect { y: rest.y + air, height: rest.height.saturating_sub(air), ..rest };
-    let unions = containers.iter().filter_map(|(name, c)| Some((name, c, union_of(scene, name, c)?)));
+    let unions =
+        containers.iter().filter_map(|(name, c)| Some((name, c, union_of(scene, name, c)?)));
     match unions.max_by_key(|(.., mount)| mount.at) {
         Some((name, container, mount)) => {
             let name = [name.clone(), container_state(&scene.ui.texts, &container.state)];
@@ -48,7 +49,11 @@ fn union_of<'a>(scene: &Scene<'a>, name: &str, container: &Container) -> Option<
 /// The union that is mounted at a container's root.
 fn union_at<'a>(scene: &Scene<'a>, name: &str, container: &Container) -> Option<&'a Mount> {
     let own = || format!("/var/lib/lxc/{name}/rootfs");
-    scene.world.union.mounts.get(&container.room.as_ref().map_or_else(own, |room| room.rootfs.clone()))
+    scene
+        .world
+        .union
+        .mounts
+        .get(&container.room.as_ref().map_or_else(own, |room| room.rootfs.clone()))
 }
 
 /// Whether what this process serves was mounted when the container ran already, which never sees it.
@@ -62,17 +67,24 @@ fn sentences(scene: &Scene<'_>) -> Sentences {
     if containers.is_empty() {
         return Sentences { rest: scene.tr("container-empty"), ..Sentences::default() };
     }
-    let mounts = |c: &Container| c.room.iter().flat_map(|room| room.mounts.clone()).collect::<Vec<_>>();
+    let mounts =
+        |c: &Container| c.room.iter().flat_map(|room| room.mounts.clone()).collect::<Vec<_>>();
     let has_brick = |c: &Container| mounts(c).iter().any(|mounted| is_brick(scene, mounted));
     let wrong = containers.iter().find(|(_, container)| has_brick(container)).map(|(name, _)| name);
     let rest = match wrong {
         Some(_) => "container-brick",
-        None if containers.iter().any(|(name, container)| union_of(scene, name, container).is_some()) => "union-rest",
+        None if containers
+            .iter()
+            .any(|(name, container)| union_of(scene, name, container).is_some()) =>
+        {
+            "union-rest"
+        }
         None => "container-room-rest",
     };
     let running = containers.values().filter(|container| container.pid > 0).count();
     let name = wrong.map_or("", String::as_str);
-    let blanks = [("name", name.into()), ("count", containers.len().into()), ("running", running.into())];
+    let blanks =
+        [("name", name.into()), ("count", containers.len().into()), ("running", running.into())];
     let say = |id: &str| scene.ui.texts.with(id, &blanks);
     let why = last(scene, |what| matches!(what, What::Container(_)));
     Sentences { head: say("container-room"), rest: say(rest), why }
@@ -90,9 +102,12 @@ fn one(
     // What another one was made from is not its own.
     let other = container.wrote.as_ref().and_then(|(branch, ..)| {
         let others = scene.world.container.containers.keys().filter(|other| *other != id);
-        others.into_iter().find(|other| branch.trim_end_matches('/') == format!("/var/lib/lxc/{other}/rootfs"))
+        others
+            .into_iter()
+            .find(|other| branch.trim_end_matches('/') == format!("/var/lib/lxc/{other}/rootfs"))
     });
-    let is_old = union_at(scene, id, container).is_some_and(|mount| is_later(scene, id, container, &mount.who));
+    let is_old = union_at(scene, id, container)
+        .is_some_and(|mount| is_later(scene, id, container, &mount.who));
     let own = container.wrote.as_ref().filter(|(_, _, names)| *names > 0 && other.is_none());
     let colour = if own.is_some() { 2 } else { 1 };
     let style = match container.state.as_str() {
@@ -105,29 +120,40 @@ fn one(
             let other = other.map_or("", String::as_str);
             scene.ui.texts.with("container-other-root", &[("other", other.into())])
         }
-        (Some((_, bytes, _)), ..) => scene.ui.texts.with("container-own", &[("bytes", size(*bytes).into())]),
+        (Some((_, bytes, _)), ..) => {
+            scene.ui.texts.with("container-own", &[("bytes", size(*bytes).into())])
+        }
         (None, Some(_), _) => scene.tr("container-nothing"),
         (None, None, Some(template)) => format!("{template} {}", size(container.bytes)),
         _ => String::new(),
     };
     let inside = container.attached.values().map(|command| command.join(" ")).next();
-    let inside = inside.map(|command| scene.ui.texts.with("container-inside", &[("command", command.into())]));
+    let inside = inside
+        .map(|command| scene.ui.texts.with("container-inside", &[("command", command.into())]));
     let mut y = area.y;
     let mut row = |canvas: &mut Canvas<'_>, words: &[(&str, Style)]| {
         let mut x = area.x + 1;
-        for (text, style) in words.iter().filter(|(text, _)| !text.is_empty() && y < area.bottom()) {
+        for (text, style) in words.iter().filter(|(text, _)| !text.is_empty() && y < area.bottom())
+        {
             x = canvas.fit(x, y, area.right().saturating_sub(x), text, *style) + 1;
         }
         y += 1;
     };
     let state = left(&container_state(&scene.ui.texts, &container.state), 8);
     let words = [(name, style), (&state, scene.of(Paint::Text)), (&has, scene.of(Paint::Dim))];
-    row(canvas, &[&words[..], &[(inside.as_deref().unwrap_or(""), scene.of(Paint::Bright))]].concat());
+    row(
+        canvas,
+        &[&words[..], &[(inside.as_deref().unwrap_or(""), scene.of(Paint::Bright))]].concat(),
+    );
     for mounted in container.room.iter().flat_map(|room| &room.mounts) {
         let client = scene.world.processes.get(&format!("mount:{}", mounted.source));
         let (id, paint) = match mounted.fstype.as_str() {
-            _ if mounted.dead || client.is_some_and(|client| !client.is_alive()) => ("container-dead", Paint::Bad),
-            "fuse.glusterfs" if is_later(scene, id, container, &format!("mount:{}", mounted.source)) => {
+            _ if mounted.dead || client.is_some_and(|client| !client.is_alive()) => {
+                ("container-dead", Paint::Bad)
+            }
+            "fuse.glusterfs"
+                if is_later(scene, id, container, &format!("mount:{}", mounted.source)) =>
+            {
                 ("container-old-mount", Paint::Bad)
             }
             "fuse.glusterfs" => ("container-volume", Paint::Good),
@@ -137,7 +163,13 @@ fn one(
         };
         let what = scene.ui.texts.with(id, &[("source", mounted.source.as_str().into())]);
         let target = format!("  {}", mounted.target);
-        row(canvas, &[(&target, scene.of(Paint::Text).add_modifier(Modifier::BOLD)), (&what, scene.of(paint))]);
+        row(
+            canvas,
+            &[
+                (&target, scene.of(Paint::Text).add_modifier(Modifier::BOLD)),
+                (&what, scene.of(paint)),
+            ],
+        );
     }
     Rect { y, height: area.bottom().saturating_sub(y), ..area }
 }
@@ -145,5 +177,6 @@ fn one(
 /// Whether a brick was mounted, and not the volume: what is written there reaches no other copy.
 fn is_brick(scene: &Scene<'_>, mounted: &Mounted) -> bool {
     let bricks = scene.world.volume.volumes.values().flat_map(|volume| &volume.bricks);
-    mounted.fstype != "fuse.glusterfs" && bricks.into_iter().any(|brick| mounted.source.starts_with(&brick.path))
+    mounted.fstype != "fuse.glusterfs"
+        && bricks.into_iter().any(|brick| mounted.source.starts_with(&brick.path))
 }

@@ -31,15 +31,21 @@ type Blanks<'a> = &'a [(&'a str, FluentValue<'a>)];
 /// something else done next.
 pub fn sentences(scene: &Scene<'_>) -> Sentences {
     let (said, world) = (now(scene), scene.world);
-    let mut held = world.links.flying.iter().filter(|f| (f.held || world.frozen) && world.may_arrive(&f.message));
+    let mut held = world
+        .links
+        .flying
+        .iter()
+        .filter(|f| (f.held || world.frozen) && world.may_arrive(&f.message));
     let may_go = || {
-        let next = scene.ui.lesson.as_ref().map(|lesson| lesson.next_command(scene.ui.texts.lang()));
+        let next =
+            scene.ui.lesson.as_ref().map(|lesson| lesson.next_command(scene.ui.texts.lang()));
         next.is_some_and(|next| next.is_none_or(|next| next.line.starts_with("lab deliver")))
     };
     match held.next().filter(|_| said.why.is_empty() && may_go()) {
         None => said,
         Some(first) => {
-            let blanks = [("held", (1 + held.count()).into()), ("id", first.message.id.as_str().into())];
+            let blanks =
+                [("held", (1 + held.count()).into()), ("id", first.message.id.as_str().into())];
             Sentences { why: scene.ui.texts.with("say-held", &blanks), ..said }
         }
     }
@@ -48,11 +54,16 @@ pub fn sentences(scene: &Scene<'_>) -> Sentences {
 /// What goes on.
 fn now(scene: &Scene<'_>) -> Sentences {
     let world = scene.world;
-    let say =
-        |id: &str, blanks: Blanks<'_>| if id.is_empty() { String::new() } else { scene.ui.texts.with(id, blanks) };
+    let say = |id: &str, blanks: Blanks<'_>| {
+        if id.is_empty() { String::new() } else { scene.ui.texts.with(id, blanks) }
+    };
     let of = |role| {
-        let mut nodes: Vec<(&Name, &Node)> =
-            world.raft.nodes.iter().filter(|(name, n)| n.role == role && world.runs(name)).collect();
+        let mut nodes: Vec<(&Name, &Node)> = world
+            .raft
+            .nodes
+            .iter()
+            .filter(|(name, n)| n.role == role && world.runs(name))
+            .collect();
         nodes.sort_by_key(|(_, n)| std::cmp::Reverse(n.term));
         nodes
     };
@@ -65,8 +76,16 @@ fn now(scene: &Scene<'_>) -> Sentences {
         && reaches(world, leader) >= need
     {
         let blanks = [("leader", leader.as_str().into()), ("term", leads.term.into())];
-        let vain = [("who", name.as_str().into()), ("reaches", reaches(world, name).into()), ("all", all.into())];
-        return Sentences { head: say("say-leads", &blanks), rest: say("say-vain", &vain), why: String::new() };
+        let vain = [
+            ("who", name.as_str().into()),
+            ("reaches", reaches(world, name).into()),
+            ("all", all.into()),
+        ];
+        return Sentences {
+            head: say("say-leads", &blanks),
+            rest: say("say-vain", &vain),
+            why: String::new(),
+        };
     }
     let term = candidates.first().map_or(0, |c| c.1.term);
     if term > leaders.first().map_or(0, |l| l.1.term) && !candidates.is_empty() {
@@ -78,12 +97,14 @@ fn now(scene: &Scene<'_>) -> Sentences {
             let rest = if running < need { "say-too-few" } else { "say-who-stands" };
             let blanks = [("running", running.into()), ("need", need.into()), ("all", all.into())];
             let gone = world.raft.eras.last().filter(|era| !world.runs(&era.leader));
-            let why =
-                gone.map_or(String::new(), |era| say("say-leader-gone", &[("leader", era.leader.as_str().into())]));
+            let why = gone.map_or(String::new(), |era| {
+                say("say-leader-gone", &[("leader", era.leader.as_str().into())])
+            });
             Sentences { head: say("say-nobody", &[]), rest: say(rest, &blanks), why }
         }
         [(new, leads), (old, led), ..] => {
-            let parted = partition::groups(world).iter().any(|g| g.contains(old) && !g.contains(new));
+            let parted =
+                partition::groups(world).iter().any(|g| g.contains(old) && !g.contains(new));
             // Written by the old leader where another entry is committed already.
             let doomed = led.log.iter().rfind(|entry| world.raft.fate(entry) == Some(false));
             let entry = doomed.map_or("", |e| e.text.as_str());
@@ -134,7 +155,9 @@ fn told(texts: &Texts, world: &World, event: &Event) -> Option<String> {
     let node = world.raft.nodes.get(&event.who);
     // What it is about: an entry, or whom.
     let (id, about) = match &event.what {
-        What::Raft(RaftEvent::State { role: Role::Leader, .. }) => ("decided-leader", String::new()),
+        What::Raft(RaftEvent::State { role: Role::Leader, .. }) => {
+            ("decided-leader", String::new())
+        }
         What::Raft(RaftEvent::State { voted_for: Some(_), leader: Some(leader), .. }) => {
             ("decided-falls-back", leader.clone())
         }
@@ -142,16 +165,25 @@ fn told(texts: &Texts, world: &World, event: &Event) -> Option<String> {
         What::Raft(RaftEvent::Committed { index }) => {
             let entry = written(node?, *index)?;
             // An older term's entry is never committed by counting (§5.4.2).
-            (if entry.term < node?.term { "decided-with-noop" } else { "decided-committed" }, entry.text.clone())
+            (
+                if entry.term < node?.term { "decided-with-noop" } else { "decided-committed" },
+                entry.text.clone(),
+            )
         }
         What::Raft(RaftEvent::Truncated { from }) => {
-            let removed = node?.log.iter().filter(|entry| entry.index >= *from).map(|entry| entry.text.as_str());
+            let removed = node?
+                .log
+                .iter()
+                .filter(|entry| entry.index >= *from)
+                .map(|entry| entry.text.as_str());
             ("decided-overwritten", texts.list(&removed.collect::<Vec<_>>()))
         }
         What::Raft(RaftEvent::Vote { candidate, why, .. }) => {
             let id = match why.as_str() {
                 "stale_term" => "say-refuses-old",
-                "already_voted" if node?.voted_for.as_ref() == Some(&event.who) => "say-refuses-self",
+                "already_voted" if node?.voted_for.as_ref() == Some(&event.who) => {
+                    "say-refuses-self"
+                }
                 "already_voted" => "say-refuses-voted",
                 _ => "say-refuses-log",
             };
@@ -183,12 +215,20 @@ fn election(
     let (texts, need) = (&scene.ui.texts, node_state::majority(scene.world));
     let running = scene.world.raft.nodes.keys().filter(|name| scene.world.runs(name)).count();
     let term = candidates[0].1.term;
-    let rivals: Vec<&str> = candidates.iter().filter(|c| c.1.term == term).map(|c| c.0.as_str()).collect();
+    let rivals: Vec<&str> =
+        candidates.iter().filter(|c| c.1.term == term).map(|c| c.0.as_str()).collect();
     let mut blanks = numbers.to_vec();
-    blanks.extend([("who", texts.list(&rivals).into()), ("next", (term + 1).into()), ("running", running.into())]);
+    blanks.extend([
+        ("who", texts.list(&rivals).into()),
+        ("next", (term + 1).into()),
+        ("running", running.into()),
+    ]);
     // Who runs and has voted will not vote again in this term (§5.2).
-    let voted = |name: &Name, n: &Node| !scene.world.runs(name) || (n.term == term && n.voted_for.is_some());
-    let comes = scene.world.links.flying.iter().any(|flying| flying.message.kind == "RequestVoteReply");
+    let voted = |name: &Name, n: &Node| {
+        !scene.world.runs(name) || (n.term == term && n.voted_for.is_some())
+    };
+    let comes =
+        scene.world.links.flying.iter().any(|flying| flying.message.kind == "RequestVoteReply");
     let over = !comes && scene.world.raft.nodes.iter().all(|(name, n)| voted(name, n));
     let rest = match rivals.len() {
         _ if running < need => "say-too-few",
@@ -197,7 +237,9 @@ fn election(
         _ => "say-rivals",
     };
     let head = match leads {
-        Some((name, node)) => texts.with("say-leads", &[("leader", name.as_str().into()), ("term", node.term.into())]),
+        Some((name, node)) => {
+            texts.with("say-leads", &[("leader", name.as_str().into()), ("term", node.term.into())])
+        }
         None => texts.get("say-nobody"),
     };
     // The refusal that one asks about who asks why.
@@ -210,7 +252,8 @@ fn election(
 /// That no majority of the nodes runs and is connected, if so.
 pub fn missing_majority(scene: &Scene<'_>, world: &World) -> Option<String> {
     let (need, all) = (node_state::majority(world), world.raft.nodes.len());
-    let blanks = [("most", node_state::minority(world)?.into()), ("need", need.into()), ("all", all.into())];
+    let blanks =
+        [("most", node_state::minority(world)?.into()), ("need", need.into()), ("all", all.into())];
     Some(scene.ui.texts.with("why-majority", &blanks))
 }
 
@@ -224,8 +267,12 @@ fn reign(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
     let entry = node_state::counted(world, leader).filter(is_open);
     let older = leader.log.iter().filter(is_open).rfind(|entry| entry.term < leader.term);
     let others = || world.raft.nodes.keys().filter(|other| *other != name && world.runs(other));
-    let deaf = others()
-        .filter(|to| matches!(world.links.rule(name, to), LinkRule { cut: true, .. } | LinkRule { held: true, .. }));
+    let deaf = others().filter(|to| {
+        matches!(
+            world.links.rule(name, to),
+            LinkRule { cut: true, .. } | LinkRule { held: true, .. }
+        )
+    });
     let deaf: Vec<&str> = deaf.map(String::as_str).collect();
     // Who has all and has not said so yet is not behind.
     let newest = |node: &Node| node.entry(leader.last()).map_or(0, |entry| entry.term);
@@ -267,6 +314,11 @@ fn reign(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
 
 /// An entry by its command; where that stands in the log more than once, with its index.
 fn named(leader: &Node, entry: &EntryView) -> String {
-    let again = leader.log.iter().any(|other| other.index != entry.index && other.text == entry.text);
-    if again && entry.text != "no-op" { format!("{} ({})", entry.text, entry.index) } else { entry.text.clone() }
+    let again =
+        leader.log.iter().any(|other| other.index != entry.index && other.text == entry.text);
+    if again && entry.text != "no-op" {
+        format!("{} ({})", entry.text, entry.index)
+    } else {
+        entry.text.clone()
+    }
 }

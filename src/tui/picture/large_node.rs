@@ -45,14 +45,31 @@ pub fn stand(
     // Who voted, or the log; and the timer.
     let seen = face.parts.iter().filter(|part| !matches!(part, Part::Words(..)));
     for (part, y) in seen.zip(y + 3..) {
-        node_box::part(canvas, (x, y), room, part, face.term, (ground, face.light == Some(Light::Whole)));
+        node_box::part(
+            canvas,
+            (x, y),
+            room,
+            part,
+            face.term,
+            (ground, face.light == Some(Light::Whole)),
+        );
     }
 }
 
 /// The same of a node that is down, in its outline.
 pub fn down(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect) {
-    let x = self::name(canvas, (area.x + 2, area.y + (area.height - 5) / 2), name, scene.of(Paint::Way));
-    canvas.put(x, area.y + area.height / 2, &format!("✗ {}", scene.tr("role-down")), scene.of(Paint::Bad));
+    let x = self::name(
+        canvas,
+        (area.x + 2, area.y + (area.height - 5) / 2),
+        name,
+        scene.of(Paint::Way),
+    );
+    canvas.put(
+        x,
+        area.y + area.height / 2,
+        &format!("✗ {}", scene.tr("role-down")),
+        scene.of(Paint::Bad),
+    );
 }
 
 /// The name in squares; gives the column behind it.
@@ -60,7 +77,9 @@ pub fn name(canvas: &mut Canvas<'_>, (mut x, y): (u16, u16), name: &str, on: Sty
     let square = match canvas.theme.grounds() {
         true => Style { bg: on.fg, ..on },
         // On a plate that is lit they are dark.
-        false if on.add_modifier.contains(Modifier::REVERSED) => Style::new().remove_modifier(Modifier::REVERSED),
+        false if on.add_modifier.contains(Modifier::REVERSED) => {
+            Style::new().remove_modifier(Modifier::REVERSED)
+        }
         false => Style::new().add_modifier(Modifier::REVERSED),
     };
     for c in name.chars() {

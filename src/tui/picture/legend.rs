@@ -34,7 +34,10 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
             "n2",
             "CANDIDATE".into(),
             Light::Top,
-            [Part::Places(text("plate-votes"), names(&["n2", "n4"]), 3), Part::Bar(text("plate-timer"), 0.8)],
+            [
+                Part::Places(text("plate-votes"), names(&["n2", "n4"]), 3),
+                Part::Bar(text("plate-timer"), 0.8),
+            ],
             "sign-candidate",
         ),
         (
@@ -52,9 +55,11 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
             "",
         ),
     ];
-    let place = |i: u16| Rect { x: area.x + 26 * (i % 3), y: area.y + 5 * (i / 3), width: 24, height: 3 };
+    let place =
+        |i: u16| Rect { x: area.x + 26 * (i % 3), y: area.y + 5 * (i / 3), width: 24, height: 3 };
     for (i, (name, role, light, parts, meaning)) in (0..).zip(plates) {
-        let face = super::node_state::Face { role, term: TERM, light: Some(light), parts: parts.into() };
+        let face =
+            super::node_state::Face { role, term: TERM, light: Some(light), parts: parts.into() };
         let at = place(i);
         super::stand(canvas, scene, name, at, &face);
         canvas.put(at.x + 2, at.y + 3, &text(meaning), scene.of(Paint::Dim));
@@ -71,7 +76,12 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     canvas.put(place(5).x, place(5).y, &text("sign-term"), scene.of(Paint::Text));
     for term in 1..=5 {
         let x = place(5).x + 4 * u16::try_from(term - 1).unwrap_or(0);
-        canvas.put(x, place(5).y + 2, &format!(" {term} "), cell(scene.ui.theme, term, true, false));
+        canvas.put(
+            x,
+            place(5).y + 2,
+            &format!(" {term} "),
+            cell(scene.ui.theme, term, true, false),
+        );
     }
     messages(canvas, scene, Rect { y: area.y + 10, ..area });
     canvas.put(area.x, area.y + 18, &text("sign-lit"), scene.of(Paint::Text));
@@ -101,7 +111,10 @@ fn messages(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
         let (x, y) = place(i);
         for dot in 0..10 {
             let share = 0.25 + 0.07 * f64::from(dot);
-            canvas.dot((f64::from(x * 2 + dot), f64::from(y * 4 + 2)), theme.rise(canvas.ground, trail, share));
+            canvas.dot(
+                (f64::from(x * 2 + dot), f64::from(y * 4 + 2)),
+                theme.rise(canvas.ground, trail, share),
+            );
         }
         canvas.settle();
         let end = canvas.put(x + 5, y, &text, style);

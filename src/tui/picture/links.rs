@@ -51,21 +51,25 @@ impl Traffic<'_> {
     fn way(&self, from: &str, to: &str) -> Option<Way> {
         let ground = self.grounds.iter().find(|g| g.plates.iter().any(|p| p.0 == from))?;
         let place = |name: &str| ground.plates.iter().find(|p| p.0 == name).map(|p| p.1);
-        let others: Vec<Rect> = ground.plates.iter().filter(|p| p.0 != from && p.0 != to).map(|p| p.1).collect();
+        let others: Vec<Rect> =
+            ground.plates.iter().filter(|p| p.0 != from && p.0 != to).map(|p| p.1).collect();
         Some(Way::new(place(from)?, place(to)?, &others, ground.area))
     }
 
     /// From a leader to its followers there is always a way. At full speed it is lit, for heartbeats pass all the time.
     fn leaders(&self, canvas: &mut Canvas<'_>) {
         let world = self.scene.world;
-        let leads = world.raft.nodes.iter().filter(|(name, n)| n.role == Role::Leader && world.runs(name));
+        let leads =
+            world.raft.nodes.iter().filter(|(name, n)| n.role == Role::Leader && world.runs(name));
         for (from, leader) in leads {
             for to in world.raft.nodes.keys().filter(|to| *to != from) {
                 let lit = world.is_fast() && world.runs(to) && !world.links.rule(from, to).cut;
                 match self.way(from, to) {
                     Some(way) if lit => dense(canvas, &way, 1.0, Paint::Half(leader.term)),
                     Some(way) => self.sparse(canvas, &way, (from, to)),
-                    None if world.is_fast() => self.strand(canvas, from, to, Paint::Lit(leader.term)),
+                    None if world.is_fast() => {
+                        self.strand(canvas, from, to, Paint::Lit(leader.term))
+                    }
                     None => {}
                 }
             }
@@ -99,8 +103,12 @@ impl Traffic<'_> {
     /// One pill a way and direction, the newest that says something. An answer takes the place of its question.
     fn messages(&mut self, canvas: &mut Canvas<'_>) {
         let (world, ui) = (self.scene.world, self.scene.ui);
-        let (held, moving): (Vec<_>, Vec<_>) =
-            self.scene.pulse.spots(world, self.scene.now).into_iter().partition(|(_, spot)| *spot == Spot::Held);
+        let (held, moving): (Vec<_>, Vec<_>) = self
+            .scene
+            .pulse
+            .spots(world, self.scene.now)
+            .into_iter()
+            .partition(|(_, spot)| *spot == Spot::Held);
         for (i, (flight, _)) in held.iter().enumerate() {
             let same = |(other, _): &&(&Flight, Spot)| other.way() == flight.way();
             if !held[..i].iter().any(|other| same(&other)) {
@@ -108,10 +116,14 @@ impl Traffic<'_> {
             }
         }
         let mut ways: BTreeMap<(&str, &str), Vec<(&Flight, Spot)>> = BTreeMap::new();
-        moving.into_iter().for_each(|(flight, spot)| ways.entry(flight.way()).or_default().push((flight, spot)));
+        moving
+            .into_iter()
+            .for_each(|(flight, spot)| ways.entry(flight.way()).or_default().push((flight, spot)));
         let answered = |from: &str, to: &str, flight: &Flight| {
             let Some((came, false)) = flight.ended else { return false };
-            ways.get(&(to, from)).is_some_and(|back| back.iter().any(|(f, _)| f.said != Said::Beat && f.sent >= came))
+            ways.get(&(to, from)).is_some_and(|back| {
+                back.iter().any(|(f, _)| f.said != Said::Beat && f.sent >= came)
+            })
         };
         for ((from, to), flights) in &ways {
             let rank = |(flight, _): &&(&Flight, Spot)| (flight.said != Said::Beat, flight.sent);
@@ -147,13 +159,22 @@ impl Traffic<'_> {
     /// goes first. What the guide lets go next is lit.
     fn waits(&mut self, flight: &Flight, count: usize) {
         let (ui, to) = (self.scene.ui, &flight.message.to);
-        let door = |ground: &Ground| Some((ground.area, ground.plates.iter().find(|plate| plate.0 == *to)?.1));
-        let door = self.grounds.iter().find_map(door).filter(|_| self.scene.world.may_arrive(&flight.message));
+        let door = |ground: &Ground| {
+            Some((ground.area, ground.plates.iter().find(|plate| plate.0 == *to)?.1))
+        };
+        let door = self
+            .grounds
+            .iter()
+            .find_map(door)
+            .filter(|_| self.scene.world.may_arrive(&flight.message));
         let Some((ground, door)) = door else { return };
         let next = if let Some(Offer::Line(line)) = ui.offer() { line } else { String::new() };
         let is_next = next.ends_with(&format!("--from {} --to {to}", flight.message.from));
-        let (ink, paint) =
-            if is_next || !next.contains(" --to ") { (Paint::Ink, Paint::Text) } else { (Paint::Text, Paint::Raised) };
+        let (ink, paint) = if is_next || !next.contains(" --to ") {
+            (Paint::Ink, Paint::Text)
+        } else {
+            (Paint::Text, Paint::Raised)
+        };
         let more = if count > 1 { format!("+{} ", count - 1) } else { String::new() };
         // From the last row nobody reads a name; what goes next is enough.
         let text = match ui.hall {
@@ -178,7 +199,9 @@ impl Traffic<'_> {
     fn sparse(&self, canvas: &mut Canvas<'_>, way: &Way, (from, to): (&str, &str)) {
         let (style, mut last) = (canvas.theme.of(Paint::Way), f64::MIN);
         let mut gone = 0.0;
-        for pair in way.until(if self.scene.world.links.rule(from, to).cut { GAP } else { 1.0 }).windows(2) {
+        for pair in
+            way.until(if self.scene.world.links.rule(from, to).cut { GAP } else { 1.0 }).windows(2)
+        {
             gone += (pair[1].0 - pair[0].0).hypot(pair[1].1 - pair[0].1);
             if gone - last >= 3.0 {
                 canvas.dot(pair[1], style);
@@ -197,7 +220,9 @@ impl Traffic<'_> {
             let width = u16::try_from(columns(&text)).unwrap_or(u16::MAX);
             way.pill(share, width, taken).map(|(at, share)| (Pill { at, text, style }, share))
         };
-        let laid = lay(text.into(), &taken).or_else(|| lay(sign.clone(), &taken)).or_else(|| lay(sign, &[]));
+        let laid = lay(text.into(), &taken)
+            .or_else(|| lay(sign.clone(), &taken))
+            .or_else(|| lay(sign, &[]));
         let Some((pill, share)) = laid else { return 0.0 };
         self.pills.push(pill);
         share

@@ -46,7 +46,8 @@ pub fn newest(world: &World, name: &str, node: &Node) -> Vec<Cell> {
     };
     let last = last(world);
     let place = |index| {
-        let width = raft.nodes.values().filter_map(|n| n.entry(index)).map(|e| columns(&text(e))).max()?;
+        let width =
+            raft.nodes.values().filter_map(|n| n.entry(index)).map(|e| columns(&text(e))).max()?;
         let entry = node.entry(index).map(|e| {
             let known = known(world, name, node, e);
             (text(e).replace('✓', mark(known)), e.term, known)
@@ -59,7 +60,12 @@ pub fn newest(world: &World, name: &str, node: &Node) -> Vec<Cell> {
 /// Whether a node knows an entry of its log to be committed; or it is lost, and the leader that will replace it is heard again.
 fn known(world: &World, name: &str, node: &Node, entry: &EntryView) -> Option<bool> {
     let wins = |leader: &Node| leader.term > entry.term;
-    let hears = || world.raft.leader().is_some_and(|(who, leader)| wins(leader) && !world.links.rule(who, name).cut);
+    let hears = || {
+        world
+            .raft
+            .leader()
+            .is_some_and(|(who, leader)| wins(leader) && !world.links.rule(who, name).cut)
+    };
     world.raft.known(node, entry).filter(|known| *known || hears())
 }
 
@@ -112,15 +118,19 @@ pub fn draw(canvas: &mut Canvas<'_>, world: &World, texts: &Texts) {
     let room = area.right().saturating_sub(text + 1).max(1);
     let height = usize::from(area.height.saturating_sub(1));
     let rows = last_rows(world, height);
-    let lines: Vec<(Option<&Row<'_>>, &str)> = rows.iter().flat_map(|row| wrapped(row, room.into())).collect();
+    let lines: Vec<(Option<&Row<'_>>, &str)> =
+        rows.iter().flat_map(|row| wrapped(row, room.into())).collect();
     let lines = &lines[lines.len().saturating_sub(height)..];
     for ((row, words), y) in lines.iter().zip(area.y + 1..) {
         if let Some(row) = row {
             canvas.put(area.x, y, &format!("{:>digits$}", row.entry.index), theme.of(Paint::Dim));
-            for (i, known) in row.holders.iter().enumerate().filter_map(|(i, known)| Some((i, (*known)?))) {
+            for (i, known) in
+                row.holders.iter().enumerate().filter_map(|(i, known)| Some((i, (*known)?)))
+            {
                 let term = format!("{}{}", row.entry.term, mark(known));
                 let term = if wide == 4 && columns(&term) < 4 { format!(" {term}") } else { term };
-                let style = entry(theme, row.entry.term, known, false).remove_modifier(Modifier::BOLD);
+                let style =
+                    entry(theme, row.entry.term, known, false).remove_modifier(Modifier::BOLD);
                 canvas.put(column(i), y, &left(&term, wide.into()), style);
             }
         }
@@ -162,7 +172,8 @@ fn last_rows(world: &World, most: usize) -> Vec<Row<'_>> {
 /// The entries at one index: each different one once, the older term first.
 fn at(world: &World, index: Index) -> Vec<Row<'_>> {
     let raft = &world.raft;
-    let mut different: Vec<&EntryView> = raft.nodes.values().filter_map(|n| n.entry(index)).collect();
+    let mut different: Vec<&EntryView> =
+        raft.nodes.values().filter_map(|n| n.entry(index)).collect();
     different.sort_by_key(|e| e.term);
     different.dedup_by_key(|e| e.term);
     let holder = |name: &str, node: &Node, entry: &EntryView| {
@@ -180,7 +191,8 @@ fn wrapped<'a>(row: &'a Row<'a>, room: usize) -> Vec<(Option<&'a Row<'a>>, &'a s
     loop {
         let all = head(rest, room);
         // Better between two words.
-        let part = if all.len() < rest.len() { all.rfind(' ').map_or(all, |at| &all[..=at]) } else { all };
+        let part =
+            if all.len() < rest.len() { all.rfind(' ').map_or(all, |at| &all[..=at]) } else { all };
         lines.push((lines.is_empty().then_some(row), part.trim_end()));
         rest = &rest[part.len()..];
         if rest.is_empty() || part.is_empty() {

@@ -94,7 +94,9 @@ impl Said {
             Self::Entries(count) => texts.with("pill-entries", &[("count", (*count).into())]),
             Self::Snapshot => texts.get("pill-snapshot"),
             Self::Granted => format!("✓ {}", texts.get("pill-yes")),
-            Self::Has(index) => format!("✓ {}", texts.with("pill-has", &[("index", (*index).into())])),
+            Self::Has(index) => {
+                format!("✓ {}", texts.with("pill-has", &[("index", (*index).into())]))
+            }
             Self::Refused => format!("✗ {}", texts.get("pill-no")),
             Self::Gap => format!("✗ {}", texts.get("pill-gap")),
             Self::Old => format!("✗ {}", texts.get("pill-old-term")),
@@ -105,7 +107,9 @@ impl Said {
     /// The pill's text and its looks. A beat has neither words nor a ground.
     pub fn pill(&self, texts: &Texts, theme: Theme, term: Term) -> (String, Style) {
         let (ink, ground) = match self {
-            Self::Beat => return ("▪".into(), theme.of(Paint::Lit(term)).add_modifier(Modifier::BOLD)),
+            Self::Beat => {
+                return ("▪".into(), theme.of(Paint::Lit(term)).add_modifier(Modifier::BOLD));
+            }
             Self::Ask => (Paint::Ink, Paint::Lit(term)),
             Self::Entry(_) | Self::Entries(_) | Self::Snapshot => (Paint::Ink, Paint::Soft(term)),
             Self::Granted | Self::Has(_) => (Paint::Ink, Paint::Good),
@@ -142,7 +146,14 @@ mod tests {
         let entry = |index| Entry { index, term: 3, payload: Payload::Noop };
         let entries = (8..).map(entry).take(entries).collect();
         let (term, prev_log_index, prev_log_term, leader_commit, round) = (3, 7, 2, 6, 1);
-        message(Rpc::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit, round })
+        message(Rpc::AppendEntries {
+            term,
+            prev_log_index,
+            prev_log_term,
+            entries,
+            leader_commit,
+            round,
+        })
     }
 
     /// What the nodes really write is understood.
@@ -158,6 +169,9 @@ mod tests {
         let refused = answer(AppendOutcome::Refused { prev_log_index: 7, hint: 5 });
         assert_eq!((said(&refused, 3, 0), said(&refused, 2, 0)), (Said::Gap, Said::Old));
         let vote = |vote_granted| message(Rpc::RequestVoteReply { term: 3, vote_granted });
-        assert_eq!((said(&vote(true), 3, 0), said(&vote(false), 3, 0)), (Said::Granted, Said::Refused));
+        assert_eq!(
+            (said(&vote(true), 3, 0), said(&vote(false), 3, 0)),
+            (Said::Granted, Said::Refused)
+        );
     }
 }

@@ -26,12 +26,18 @@ impl Way {
         let bows = [0.0, 28.0, -28.0, 56.0, -56.0];
         let free = |p: &Dot| !covers(from, *p, 1.0) && !covers(to, *p, 1.0);
         let way = |bow: f64| curve(from, to, bow).into_iter().filter(free).collect::<Vec<Dot>>();
-        let hits = |p: &&Dot| !covers(ground, **p, 0.0) || others.iter().any(|r| covers(*r, **p, 0.0));
+        let hits =
+            |p: &&Dot| !covers(ground, **p, 0.0) || others.iter().any(|r| covers(*r, **p, 0.0));
         // Between two neighbours there may be no room for words: then the way leads around as well.
         let narrow = |points: &[Dot]| {
-            points.first().zip(points.last()).is_none_or(|(a, b)| (a.0 - b.0).hypot(a.1 - b.1) < SHORT)
+            points
+                .first()
+                .zip(points.last())
+                .is_none_or(|(a, b)| (a.0 - b.0).hypot(a.1 - b.1) < SHORT)
         };
-        let cost = |points: &Vec<Dot>| points.iter().filter(hits).count() + if narrow(points) { STEPS / 4 } else { 0 };
+        let cost = |points: &Vec<Dot>| {
+            points.iter().filter(hits).count() + if narrow(points) { STEPS / 4 } else { 0 }
+        };
         let ways = bows.into_iter().map(way).map(|points| (cost(&points), points));
         let mut best = (usize::MAX, Vec::new());
         for way in ways {
@@ -55,11 +61,17 @@ impl Way {
             let (x, y) = self.points[i];
             let x = (x / 2.0 - f64::from(width) / 2.0).round().max(0.0) as u16;
             let x = x.min(self.ground.right().saturating_sub(width + 1)).max(self.ground.x + 1);
-            Rect { x, y: ((y.round().max(0.0) as u16) / 4).saturating_add_signed(row), width, height: 1 }
+            Rect {
+                x,
+                y: ((y.round().max(0.0) as u16) / 4).saturating_add_signed(row),
+                width,
+                height: 1,
+            }
         };
         let is_apart = |at: Rect| {
             let air = Rect { x: at.x.saturating_sub(1), width: at.width + 2, ..at };
-            (self.ground.y..self.ground.bottom()).contains(&at.y) && !taken.iter().any(|t| t.intersects(air))
+            (self.ground.y..self.ground.bottom()).contains(&at.y)
+                && !taken.iter().any(|t| t.intersects(air))
         };
         [0, -1, 1, -2, 2].into_iter().find_map(|row| {
             let covers = |i: &usize| self.ends.iter().any(|end| end.intersects(place(*i, row)));

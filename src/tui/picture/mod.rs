@@ -66,8 +66,10 @@ pub fn raft(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let split = groups.len() > 1;
     // A low picture has a row for the reason, or for the words over its grounds.
     let rest = speak(&mut canvas, scene, sentences(scene), (airy, airy || !split));
-    let rest = if airy && !split { Rect { height: rest.height.saturating_sub(1), ..rest } } else { rest };
-    let sizes = if scene.ui.hall.is_some() { &partition::SIZES[..] } else { &partition::SIZES[2..] };
+    let rest =
+        if airy && !split { Rect { height: rest.height.saturating_sub(1), ..rest } } else { rest };
+    let sizes =
+        if scene.ui.hall.is_some() { &partition::SIZES[..] } else { &partition::SIZES[2..] };
     match sizes.iter().find_map(|size| partition::arrange(&groups, rest, *size)) {
         Some(grounds) => plates(&mut canvas, scene, &grounds),
         None => node_rows::draw(&mut canvas, scene, rest),
@@ -107,30 +109,43 @@ fn last(scene: &Scene<'_>, kind: impl Fn(&What) -> bool) -> String {
     last.map_or(String::new(), |event| {
         let what = describe(&scene.ui.texts, event).1;
         match event.who.strip_prefix("container:") {
-            Some(who) => scene.ui.texts.with("who-what", &[("who", who.into()), ("what", what.into())]),
+            Some(who) => {
+                scene.ui.texts.with("who-what", &[("who", who.into()), ("what", what.into())])
+            }
             None => what,
         }
     })
 }
 
 /// The sentences; gives what is left below them.
-fn speak(canvas: &mut Canvas<'_>, scene: &Scene<'_>, sentences: Sentences, (airy, reason): (bool, bool)) -> Rect {
+fn speak(
+    canvas: &mut Canvas<'_>,
+    scene: &Scene<'_>,
+    sentences: Sentences,
+    (airy, reason): (bool, bool),
+) -> Rect {
     let area = canvas.area;
     let in_hall = scene.ui.hall.is_some();
     // From the last row nobody reads what is dim.
-    let (text, dim) = if in_hall { (Paint::Bright, Paint::Bright) } else { (Paint::Text, Paint::Dim) };
+    let (text, dim) =
+        if in_hall { (Paint::Bright, Paint::Bright) } else { (Paint::Text, Paint::Dim) };
     let airy = airy && !in_hall;
     if in_hall {
-        canvas.fill(Rect { height: 1 + guide::ASKED, ..area }, canvas.theme.on(Paint::Text, Paint::Ground));
+        canvas.fill(
+            Rect { height: 1 + guide::ASKED, ..area },
+            canvas.theme.on(Paint::Text, Paint::Ground),
+        );
     }
     let (inset, above, below) = if airy { (2, 1, 1) } else { (1, 0, 0) };
     // What goes on would answer what the hall is asked.
     let asks = in_hall && !scene.past && guide::asks(scene);
-    let sentences = if asks { Sentences::default() } else { headline::decided(scene).unwrap_or(sentences) };
+    let sentences =
+        if asks { Sentences::default() } else { headline::decided(scene).unwrap_or(sentences) };
     let Sentences { head, rest, why } = sentences;
     let (x, y, room) = (area.x + inset, area.y + above, area.width.saturating_sub(2 * inset));
     let mut from = x;
-    let is_first = scene.ui.layout(scene.world).panes.first().is_some_and(|(_, place)| *place == area);
+    let is_first =
+        scene.ui.layout(scene.world).panes.first().is_some_and(|(_, place)| *place == area);
     if scene.is_back() && is_first {
         // As the timeline counts: up to what happened last.
         let last = scene.ui.past.events().next_back().map_or(scene.now, |event| event.at);
@@ -189,16 +204,28 @@ fn plates(canvas: &mut Canvas<'_>, scene: &Scene<'_>, grounds: &[Ground]) {
 fn split(canvas: &mut Canvas<'_>, scene: &Scene<'_>, grounds: &[Ground]) {
     let (theme, world) = (canvas.theme, scene.world);
     let top = grounds.iter().map(|g| g.area.y).min().unwrap_or(0);
-    canvas
-        .fill(Rect { y: top, height: canvas.area.bottom() - top, ..canvas.area }, theme.on(Paint::Text, Paint::Ground));
+    canvas.fill(
+        Rect { y: top, height: canvas.area.bottom() - top, ..canvas.area },
+        theme.on(Paint::Text, Paint::Ground),
+    );
     for Ground { area, plates } in grounds {
         canvas.fill(*area, theme.on(Paint::Text, canvas.ground));
         let running = plates.iter().filter(|(name, _)| world.runs(name)).count();
         let majority = running >= node_state::majority(world);
         let text = scene.tr(if majority { "ground-majority" } else { "ground-minority" });
-        let end =
-            canvas.put(area.x + 1, area.y, &format!("{running}/{}", world.raft.nodes.len()), scene.of(Paint::Bright));
-        canvas.fit(end + 1, area.y, area.right().saturating_sub(end + 1), &text, scene.of(Paint::Text));
+        let end = canvas.put(
+            area.x + 1,
+            area.y,
+            &format!("{running}/{}", world.raft.nodes.len()),
+            scene.of(Paint::Bright),
+        );
+        canvas.fit(
+            end + 1,
+            area.y,
+            area.right().saturating_sub(end + 1),
+            &text,
+            scene.of(Paint::Text),
+        );
         let bad = scene.of(Paint::Bad);
         if area.right() < canvas.area.right() {
             for y in top..canvas.area.bottom() {
@@ -220,9 +247,19 @@ fn stand(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, fac
         if area.height > 3 {
             return large_node::down(canvas, scene, name, area);
         }
-        let style = if chosen { scene.of(Paint::Selected) } else { scene.of(Paint::Bad).add_modifier(Modifier::BOLD) };
+        let style = if chosen {
+            scene.of(Paint::Selected)
+        } else {
+            scene.of(Paint::Bad).add_modifier(Modifier::BOLD)
+        };
         let end = canvas.put(x, area.y + 1, &format!("✗ {name}"), style) + 1;
-        canvas.fit(end, area.y + 1, (x + room).saturating_sub(end), &face.role, scene.of(Paint::Dim));
+        canvas.fit(
+            end,
+            area.y + 1,
+            (x + room).saturating_sub(end),
+            &face.role,
+            scene.of(Paint::Dim),
+        );
         return;
     };
     let (ground, mut first) = node_box::grounds(theme, term, light);
@@ -235,7 +272,8 @@ fn stand(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, fac
     }
     let lit = chosen || matches!(light, Light::Top | Light::Whole);
     let bold = first.add_modifier(Modifier::BOLD);
-    let strong = if lit { bold } else { ratatui::style::Style { fg: scene.of(Paint::Bright).fg, ..bold } };
+    let strong =
+        if lit { bold } else { ratatui::style::Style { fg: scene.of(Paint::Bright).fg, ..bold } };
     let style = if lit { bold } else { first };
     let end = canvas.put(x, area.y, name, strong) + 1;
     let of = scene.ui.texts.with("plate-term", &[("term", term.into())]);

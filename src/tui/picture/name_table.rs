@@ -63,7 +63,11 @@ impl Cell {
 pub fn beside(area: Rect, count: usize) -> impl Iterator<Item = Rect> {
     let count = u16::try_from(count.max(1)).unwrap_or(u16::MAX);
     let from = move |i: u16| area.x + 1 + area.width.saturating_sub(1) * i / count;
-    (0..count).map(move |i| Rect { x: from(i), width: (from(i + 1) - from(i)).saturating_sub(1), ..area })
+    (0..count).map(move |i| Rect {
+        x: from(i),
+        width: (from(i + 1) - from(i)).saturating_sub(1),
+        ..area
+    })
 }
 
 /// How many of the names find no room in so many rows, the last of which says it.
@@ -93,7 +97,12 @@ pub fn draw(canvas: &mut Canvas<'_>, area: Rect, heads: &[Head], rows: &[Vec<Cel
         for (row, y) in rows.iter().zip(area.y + above(area)..area.bottom()) {
             let (text, style) = (row[i].text(), row[i].style(theme));
             if !text.is_empty() {
-                canvas.put(x + air - 1, y, &left(&format!(" {text}"), width.saturating_sub(usize::from(air))), style);
+                canvas.put(
+                    x + air - 1,
+                    y,
+                    &left(&format!(" {text}"), width.saturating_sub(usize::from(air))),
+                    style,
+                );
             }
         }
         x += wide + air;
@@ -111,9 +120,13 @@ fn head(canvas: &mut Canvas<'_>, area: Rect, air: u16, head: &Head) {
         node_box::body(canvas, area, (style, style));
     } else {
         // As wide as what stands below it.
-        canvas.fill(Rect { x: area.x + air - 1, width: area.width.saturating_sub(air), ..area }, style);
+        canvas.fill(
+            Rect { x: area.x + air - 1, width: area.width.saturating_sub(air), ..area },
+            style,
+        );
     }
-    let end = canvas.put(x, area.y, &tail(name, room.into()), strong.add_modifier(Modifier::BOLD)) + 1;
+    let end =
+        canvas.put(x, area.y, &tail(name, room.into()), strong.add_modifier(Modifier::BOLD)) + 1;
     canvas.fit(end, area.y, (x + room).saturating_sub(end), what, style);
     if area.height > 1 {
         canvas.put(x, area.y + 1, &tail(&head.below, room.into()), style);
@@ -128,7 +141,9 @@ fn widths(heads: &[Head], rows: &[Vec<Cell>], all: usize, deep: bool) -> (Vec<us
         (columns(head.name.join(" ").trim_end()).max(below).max(cells)).max(LEAST)
     };
     let needs: Vec<usize> = heads.iter().enumerate().map(|(i, head)| need(i, head)).collect();
-    let with = |air: usize| (needs.iter().sum::<usize>() + needs.len() * (2 * air + 1)).saturating_sub(air);
+    let with = |air: usize| {
+        (needs.iter().sum::<usize>() + needs.len() * (2 * air + 1)).saturating_sub(air)
+    };
     let air = if with(2) <= all { 2 } else { 1 };
     let mut widths: Vec<usize> = needs.iter().map(|need| need + air + 1).collect();
     let room = all.saturating_sub(air * heads.len().saturating_sub(1));

@@ -49,7 +49,8 @@ pub fn body(canvas: &mut Canvas<'_>, area: Rect, (ground, first): (Style, Style)
         }
         return;
     }
-    for (x, y, glyph) in [(area.x, area.y, "▘"), (right, area.y, "▝"), (area.x, bottom, "▖"), (right, bottom, "▗")]
+    for (x, y, glyph) in
+        [(area.x, area.y, "▘"), (right, area.y, "▝"), (area.x, bottom, "▖"), (right, bottom, "▗")]
     {
         let ink = canvas.theme.on(Paint::Text, canvas.ground).bg;
         canvas.put(x, y, glyph, Style { fg: ink, ..Style::new() });
@@ -58,7 +59,8 @@ pub fn body(canvas: &mut Canvas<'_>, area: Rect, (ground, first): (Style, Style)
 
 /// The grounds of a plate: of its rows, and of its first.
 pub fn grounds(theme: Theme, term: Term, light: Light) -> (Style, Style) {
-    let (lit, dark) = (theme.on(Paint::Ink, Paint::Lit(term)), theme.on(Paint::Soft(term), Paint::Dark(term)));
+    let (lit, dark) =
+        (theme.on(Paint::Ink, Paint::Lit(term)), theme.on(Paint::Soft(term), Paint::Dark(term)));
     match light {
         Light::Dark => (dark, dark),
         Light::Top => (dark, lit),
@@ -92,19 +94,26 @@ pub fn part(
             places(canvas, (x, y), (end + 1).saturating_sub(x), names, *need, (term, lit));
         }
         Part::Entries(word, entries) => {
-            let used = |from: usize| entries[from..].iter().map(|place| place.width + 1).sum::<usize>();
+            let used =
+                |from: usize| entries[from..].iter().map(|place| place.width + 1).sum::<usize>();
             let most = usize::from(room.min(NARROW) + 2);
             // The entries before the word.
             let named = columns(word) + 1 + used(0) <= most;
             let mut at = if named { name(canvas, word) } else { x };
             let fits = |from: &usize| used(*from) + usize::from(*from > 0) <= most;
-            let first = if named { 0 } else { (0..entries.len()).find(fits).unwrap_or(entries.len()) };
+            let first =
+                if named { 0 } else { (0..entries.len()).find(fits).unwrap_or(entries.len()) };
             if first > 0 {
                 at = canvas.put(at, y, "~", style);
             }
             for Cell { width, entry } in &entries[first..] {
                 if let Some((text, of, fate)) = entry {
-                    canvas.put(at, y, &left(text, *width), self::entry(canvas.theme, *of, *fate, lit));
+                    canvas.put(
+                        at,
+                        y,
+                        &left(text, *width),
+                        self::entry(canvas.theme, *of, *fate, lit),
+                    );
                 }
                 at += u16::try_from(width + 1).unwrap_or(0);
             }
@@ -131,7 +140,8 @@ fn places(
     need: usize,
     (term, lit): (Term, bool),
 ) {
-    let width = (usize::from(room) + 1).checked_div(need).unwrap_or(0).saturating_sub(1).clamp(1, 4);
+    let width =
+        (usize::from(room) + 1).checked_div(need).unwrap_or(0).saturating_sub(1).clamp(1, 4);
     for i in 0..need {
         let name = names.get(i).map(String::as_str);
         let text = match name {
@@ -141,7 +151,12 @@ fn places(
             None if width > 2 => " ?".into(),
             None => "?".into(),
         };
-        x = canvas.put(x, y, &left(&clip(&text, width), width), cell(canvas.theme, term, name.is_some(), lit)) + 1;
+        x = canvas.put(
+            x,
+            y,
+            &left(&clip(&text, width), width),
+            cell(canvas.theme, term, name.is_some(), lit),
+        ) + 1;
     }
 }
 

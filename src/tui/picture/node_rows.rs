@@ -28,14 +28,19 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
         let (ground, first) = node_box::grounds(theme, face.term, light);
         canvas.fill(row, ground);
         let chosen = scene.ui.node.as_ref() == Some(name);
-        let head = if chosen { scene.of(Paint::Selected) } else { first }.add_modifier(Modifier::BOLD);
+        let head =
+            if chosen { scene.of(Paint::Selected) } else { first }.add_modifier(Modifier::BOLD);
         canvas.fill(Rect { width: HEAD, ..row }, head);
         canvas.put(row.x + 1, y, &format!("{name} {}", face.role), head);
         canvas.put(row.x + HEAD - 3, y, &format!("{:>2}", face.term), head);
         let mut x = row.x + HEAD + 1;
         for part in &face.parts {
             // A bar may have what is left, but nobody reads a long one better.
-            let room = row.right().saturating_sub(x + 1).min(if matches!(part, Part::Bar(..)) { 16 } else { FIRST });
+            let room = row.right().saturating_sub(x + 1).min(if matches!(part, Part::Bar(..)) {
+                16
+            } else {
+                FIRST
+            });
             node_box::part(canvas, (x, y), room, part, face.term, (ground, light == Light::Whole));
             x += FIRST + 1;
         }
@@ -49,17 +54,31 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
 fn messages(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     let ui = scene.ui;
     let spots = scene.pulse.spots(scene.world, scene.now);
-    let telling = spots.iter().rev().filter(|(flight, spot)| flight.said != message::Said::Beat || *spot == Spot::Held);
-    let places = (area.y..area.bottom()).flat_map(|y| [0, area.width / 2].map(|x| (area.x + 2 + x, y)));
+    let telling = spots
+        .iter()
+        .rev()
+        .filter(|(flight, spot)| flight.said != message::Said::Beat || *spot == Spot::Held);
+    let places =
+        (area.y..area.bottom()).flat_map(|y| [0, area.width / 2].map(|x| (area.x + 2 + x, y)));
     for ((flight, spot), (x, y)) in telling.zip(places) {
         if *spot == Spot::Held {
-            canvas.put(x, y, &format!(" {} ", flight.waits(&ui.texts)), ui.theme.on(Paint::Ink, Paint::Text));
+            canvas.put(
+                x,
+                y,
+                &format!(" {} ", flight.waits(&ui.texts)),
+                ui.theme.on(Paint::Ink, Paint::Text),
+            );
             continue;
         }
         let (text, style) = flight.said.pill(&ui.texts, ui.theme, message::term(&flight.message));
         let lost = *spot == Spot::Lost;
         let (mark, style) = if lost { ("✗", scene.of(Paint::Bad)) } else { ("", style) };
-        let x = canvas.put(x, y, &format!("{} ▸ {} ", flight.message.from, flight.message.to), scene.of(Paint::Dim));
+        let x = canvas.put(
+            x,
+            y,
+            &format!("{} ▸ {} ", flight.message.from, flight.message.to),
+            scene.of(Paint::Dim),
+        );
         canvas.put(x, y, &format!("{mark}{text}"), style);
     }
 }

@@ -41,14 +41,19 @@ pub fn minority(world: &World) -> Option<usize> {
 /// The entry whose copies a leader counts: the first of its own term that is not committed, for no other is committed by
 /// counting (§5.4.2). If there is none, its newest.
 pub fn counted<'a>(world: &World, leader: &'a Node) -> Option<&'a EntryView> {
-    let counts = |entry: &&EntryView| entry.term == leader.term && world.raft.known(leader, entry).is_none();
+    let counts =
+        |entry: &&EntryView| entry.term == leader.term && world.raft.known(leader, entry).is_none();
     leader.log.iter().find(counts).or(leader.log.last())
 }
 
 /// Who has that entry, as far as the leader knows; itself first.
 pub fn copies(world: &World, name: &str, leader: &Node) -> Vec<String> {
     let index = counted(world, leader).map_or(0, |entry| entry.index);
-    let have = leader.progress.iter().filter(|(_, (_, matched))| *matched >= index).map(|(peer, _)| peer.clone());
+    let have = leader
+        .progress
+        .iter()
+        .filter(|(_, (_, matched))| *matched >= index)
+        .map(|(peer, _)| peer.clone());
     std::iter::once(name.to_owned()).chain(have).collect()
 }
 
@@ -56,8 +61,12 @@ pub fn copies(world: &World, name: &str, leader: &Node) -> Vec<String> {
 pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face {
     let (world, texts) = (scene.world, &scene.ui.texts);
     let words = |id: &str| Part::Words(texts.get(id));
-    let face =
-        |role: &str, light, parts: [Part; 2]| Face { role: role.into(), term: node.term, light, parts: parts.into() };
+    let face = |role: &str, light, parts: [Part; 2]| Face {
+        role: role.into(),
+        term: node.term,
+        light,
+        parts: parts.into(),
+    };
     if !node.alive {
         let how = match world.processes.get(name).map(|p| &p.state) {
             Some(State::Ended(how)) if !how.contains("SIGKILL") => how.clone(),
@@ -67,7 +76,11 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
         return Face { role: down, term: node.term, light: None, parts: Vec::new() };
     }
     if !world.runs(name) {
-        return face(&texts.get("plate-paused"), Some(Light::Grey), [words("plate-sleeps"), words("plate-stands")]);
+        return face(
+            &texts.get("plate-paused"),
+            Some(Light::Grey),
+            [words("plate-sleeps"), words("plate-stands")],
+        );
     }
     let count = |id: &str, blanks: &[(&str, u64)]| {
         let blanks: Vec<_> = blanks.iter().map(|(key, n)| (*key, (*n).into())).collect();
@@ -76,13 +89,18 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
     let entries = || Part::Entries(texts.get("plate-log"), log::newest(world, name, node));
     match node.role {
         Role::Leader => {
-            let copies = Part::Places(texts.get("plate-copies"), copies(world, name, node), majority(world));
+            let copies =
+                Part::Places(texts.get("plate-copies"), copies(world, name, node), majority(world));
             let (last, commit) = (node.last(), node.settled);
             let parts = match (with_log, commit >= last) {
                 (true, true) => [entries(), words("plate-all-committed")],
-                (false, true) => [count("plate-has", &[("count", last)]), words("plate-all-committed")],
+                (false, true) => {
+                    [count("plate-has", &[("count", last)]), words("plate-all-committed")]
+                }
                 (true, false) => [entries(), copies],
-                (false, false) => [copies, count("plate-committed", &[("commit", commit), ("last", last)])],
+                (false, false) => {
+                    [copies, count("plate-committed", &[("commit", commit), ("last", last)])]
+                }
             };
             face("LEADER", Some(Light::Whole), parts)
         }
@@ -93,8 +111,12 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
         Role::Follower => {
             let first = match (&node.leader, &node.voted_for) {
                 _ if with_log => entries(),
-                (Some(leader), _) if world.runs(leader) => count("plate-has", &[("count", node.last())]),
-                (_, Some(whom)) => Part::Words(texts.with("plate-voted", &[("whom", whom.as_str().into())])),
+                (Some(leader), _) if world.runs(leader) => {
+                    count("plate-has", &[("count", node.last())])
+                }
+                (_, Some(whom)) => {
+                    Part::Words(texts.with("plate-voted", &[("whom", whom.as_str().into())]))
+                }
                 (_, None) => words("plate-no-vote"),
             };
             face("follower", Some(Light::Dark), [first, timer(scene, node)])

@@ -52,30 +52,39 @@ pub fn arrange(groups: &[Vec<Name>], area: Rect, size: Size) -> Option<Vec<Groun
             y: area.y + label,
             height: area.height.saturating_sub(air),
         };
-        Some(Ground { area, plates: names.iter().cloned().zip(plates(names.len(), inside, size)?).collect() })
+        Some(Ground {
+            area,
+            plates: names.iter().cloned().zip(plates(names.len(), inside, size)?).collect(),
+        })
     };
     if let [names] = groups {
         return Some(vec![ground(names, area, 0)?]);
     }
     let count = |groups: &[Vec<Name>]| groups.iter().map(Vec::len).sum::<usize>();
-    let split = (1..groups.len()).min_by_key(|at| count(&groups[..*at]).max(count(&groups[*at..])))?;
+    let split =
+        (1..groups.len()).min_by_key(|at| count(&groups[..*at]).max(count(&groups[*at..])))?;
     // As narrow as one plate may be, and better as wide as its nodes deserve.
     let (room, narrow) = (area.width.checked_sub(GAP)?, size.1[0] + 2);
-    let share = room * u16::try_from(count(&groups[..split])).ok()? / u16::try_from(count(groups)).ok()?;
-    [share.clamp(narrow, room.saturating_sub(narrow).max(narrow)), narrow, room.saturating_sub(narrow)]
-        .into_iter()
-        .find_map(|width| {
-            let left = Rect { width, ..area };
-            let right = Rect { x: area.x + width + GAP, width: room.checked_sub(width)?, ..area };
-            let sides = [(&groups[..split], left), (&groups[split..], right)];
-            let mut grounds = Vec::new();
-            for (groups, side) in sides {
-                for (names, area) in groups.iter().zip(stack(groups, side)) {
-                    grounds.push(ground(names, area, 1)?);
-                }
+    let share =
+        room * u16::try_from(count(&groups[..split])).ok()? / u16::try_from(count(groups)).ok()?;
+    [
+        share.clamp(narrow, room.saturating_sub(narrow).max(narrow)),
+        narrow,
+        room.saturating_sub(narrow),
+    ]
+    .into_iter()
+    .find_map(|width| {
+        let left = Rect { width, ..area };
+        let right = Rect { x: area.x + width + GAP, width: room.checked_sub(width)?, ..area };
+        let sides = [(&groups[..split], left), (&groups[split..], right)];
+        let mut grounds = Vec::new();
+        for (groups, side) in sides {
+            for (names, area) in groups.iter().zip(stack(groups, side)) {
+                grounds.push(ground(names, area, 1)?);
             }
-            Some(grounds)
-        })
+        }
+        Some(grounds)
+    })
 }
 
 /// Grounds one above the other, as high as their nodes deserve, a row between them.
@@ -102,16 +111,23 @@ fn plates(n: usize, area: Rect, (height, widths): Size) -> Option<Vec<Rect>> {
     let row = |of: usize, y: f64| (0..of).map(move |i| (i as f64 / (of.max(2) - 1) as f64, y));
     let rows: Vec<_> = row(n / 2, 0.0).chain(row(n - n / 2, 1.0)).collect();
     let sides: Vec<_> = (0..n).map(|i| ((i % 2) as f64, i as f64)).collect();
-    let tries = [height / 2 + 1, 1].into_iter().flat_map(|air| [&ring, &rows, &sides].map(|points| (air, points)));
-    tries.flat_map(|(air, points)| widths.map(|width| (air, points, width))).find_map(|(air, points, width)| {
-        let (wide, high) = (area.width.checked_sub(width)?, area.height.checked_sub(height)?);
-        let (xs, ys): (Vec<f64>, Vec<f64>) = points.iter().copied().unzip();
-        let places = spread(&xs, wide).into_iter().zip(spread(&ys, high));
-        let plates: Vec<Rect> = places.map(|(x, y)| Rect { x: area.x + x, y: area.y + y, width, height }).collect();
-        let with_air = |a: &Rect| Rect { width: a.width + 1, height: a.height + air, ..*a };
-        let touch = |i: usize, a: &Rect| plates[i + 1..].iter().any(|b| with_air(a).intersects(with_air(b)));
-        (!plates.iter().enumerate().any(|(i, a)| touch(i, a))).then_some(plates)
-    })
+    let tries = [height / 2 + 1, 1]
+        .into_iter()
+        .flat_map(|air| [&ring, &rows, &sides].map(|points| (air, points)));
+    tries.flat_map(|(air, points)| widths.map(|width| (air, points, width))).find_map(
+        |(air, points, width)| {
+            let (wide, high) = (area.width.checked_sub(width)?, area.height.checked_sub(height)?);
+            let (xs, ys): (Vec<f64>, Vec<f64>) = points.iter().copied().unzip();
+            let places = spread(&xs, wide).into_iter().zip(spread(&ys, high));
+            let plates: Vec<Rect> =
+                places.map(|(x, y)| Rect { x: area.x + x, y: area.y + y, width, height }).collect();
+            let with_air = |a: &Rect| Rect { width: a.width + 1, height: a.height + air, ..*a };
+            let touch = |i: usize, a: &Rect| {
+                plates[i + 1..].iter().any(|b| with_air(a).intersects(with_air(b)))
+            };
+            (!plates.iter().enumerate().any(|(i, a)| touch(i, a))).then_some(plates)
+        },
+    )
 }
 
 /// Values stretched over 0 to `most`; in the middle if all are the same.
@@ -153,13 +169,21 @@ mod tests {
         let all = partitions(&names);
         assert_eq!(all.len(), 52);
         for groups in all {
-            let grounds = arrange(&groups, area, SIZES[2]).unwrap_or_else(|| panic!("no room for {groups:?}"));
-            let plates: Vec<Rect> = grounds.iter().flat_map(|g| g.plates.iter().map(|p| p.1)).collect();
+            let grounds = arrange(&groups, area, SIZES[2])
+                .unwrap_or_else(|| panic!("no room for {groups:?}"));
+            let plates: Vec<Rect> =
+                grounds.iter().flat_map(|g| g.plates.iter().map(|p| p.1)).collect();
             assert_eq!(plates.len(), 5);
             for ground in &grounds {
-                assert!(ground.plates.iter().all(|p| ground.area.union(p.1) == ground.area), "{groups:?}");
+                assert!(
+                    ground.plates.iter().all(|p| ground.area.union(p.1) == ground.area),
+                    "{groups:?}"
+                );
             }
-            assert!(!(0..5).any(|i| plates[i + 1..].iter().any(|p| p.intersects(plates[i]))), "{groups:?}");
+            assert!(
+                !(0..5).any(|i| plates[i + 1..].iter().any(|p| p.intersects(plates[i]))),
+                "{groups:?}"
+            );
         }
     }
 
@@ -169,11 +193,22 @@ mod tests {
         let mut world = World::default();
         world.raft.nodes.extend(["n1", "n2", "n3"].map(|n| (n.into(), Default::default())));
         let mut cut = |from: &str, to: &str| {
-            let (from, to, rule) = (from.into(), to.into(), LinkRule { cut: true, ..LinkRule::default() });
+            let (from, to, rule) =
+                (from.into(), to.into(), LinkRule { cut: true, ..LinkRule::default() });
             let what = What::Link(Link::Rule { from, to, rule });
-            world.apply(&Event { seq: 0, id: String::new(), who: "keeper".into(), at: 0, cause: None, what });
+            world.apply(&Event {
+                seq: 0,
+                id: String::new(),
+                who: "keeper".into(),
+                at: 0,
+                cause: None,
+                what,
+            });
             groups(&world).len()
         };
-        assert_eq!([cut("n1", "n2"), cut("n2", "n1"), cut("n1", "n3"), cut("n3", "n1")], [1, 1, 1, 2]);
+        assert_eq!(
+            [cut("n1", "n2"), cut("n2", "n1"), cut("n1", "n3"), cut("n3", "n1")],
+            [1, 1, 1, 2]
+        );
     }
 }

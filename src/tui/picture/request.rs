@@ -33,7 +33,9 @@ fn last<'a>(scene: &Scene<'a>) -> Vec<&'a Step> {
     let is_new = |step: &&Step| step.at > scene.begun().1;
     let steps: Vec<&Step> = scene.world.volume.steps.iter().filter(is_new).collect();
     let requests: BTreeSet<u64> = steps.iter().map(|step| step.request).collect();
-    let of = |request: u64| steps.iter().copied().filter(move |step| step.request == request).collect::<Vec<_>>();
+    let of = |request: u64| {
+        steps.iter().copied().filter(move |step| step.request == request).collect::<Vec<_>>()
+    };
     requests.into_iter().rev().map(of).find(|steps| subject(steps).is_some()).unwrap_or_default()
 }
 
@@ -54,7 +56,9 @@ pub fn fades(world: &World) -> Option<u64> {
 pub fn to<'a>(scene: &Scene<'a>, brick: &str) -> Option<(&'a str, &'a str, bool)> {
     let steps = last(scene);
     let (what, path) = subject(&steps)?;
-    let sent = |step: &&&Step| step.layer == "client" && step.args.get("brick").is_some_and(|to| to == brick);
+    let sent = |step: &&&Step| {
+        step.layer == "client" && step.args.get("brick").is_some_and(|to| to == brick)
+    };
     let sent = steps.iter().find(sent).filter(|step| scene.now < step.at + NEWS);
     sent.map(|_| (what, path, steps.iter().any(|step| step.layer == "posix" && step.who == brick)))
 }
@@ -75,13 +79,18 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.ui.theme, scene.pane(), area, buffer);
     let (steps, texts) = (last(scene), &scene.ui.texts);
     let Some((what, path)) = subject(&steps) else {
-        say(&mut canvas, scene, Sentences { rest: texts.get("request-empty"), ..Sentences::default() });
+        say(
+            &mut canvas,
+            scene,
+            Sentences { rest: texts.get("request-empty"), ..Sentences::default() },
+        );
         return;
     };
     let blanks = [("what", word(scene, what).into()), ("path", path.into())];
     let head = texts.with("request-head", &blanks);
     let done = steps.iter().any(|step| ["way-done", "way-missed"].contains(&step.note.as_str()));
-    let (rest, why) = if done { ("request-done", None) } else { ("request-rest", Some("request-why")) };
+    let (rest, why) =
+        if done { ("request-done", None) } else { ("request-rest", Some("request-why")) };
     let why = why.map(|why| texts.get(why)).unwrap_or_default();
     let rest = say(&mut canvas, scene, Sentences { head, rest: texts.get(rest), why });
     let now = steps.last().map(|step| (step.layer.as_str(), step.who.as_str()));
@@ -90,7 +99,14 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     for (layer, colour) in STATIONS {
         let step = steps.iter().rev().find(|step| step.layer == layer);
         let here = now.is_some_and(|(at, _)| at == layer);
-        station(&mut canvas, scene, Rect { y, height: 1, ..rest }, (layer, colour), step.copied(), here);
+        station(
+            &mut canvas,
+            scene,
+            Rect { y, height: 1, ..rest },
+            (layer, colour),
+            step.copied(),
+            here,
+        );
         y += air;
     }
     let below = Rect { y, height: rest.bottom().saturating_sub(y), ..rest };
@@ -120,8 +136,18 @@ fn station(
         return;
     };
     canvas.fit(x, at.y, DOES - 1, &does, scene.of(Paint::Dim));
-    let blanks: Vec<_> = step.args.iter().map(|(key, value)| (key.as_str(), plain(scene, key, value).into())).collect();
-    canvas.fit(x + DOES, at.y, room - DOES, &texts.with(&step.note, &blanks), scene.of(Paint::Text));
+    let blanks: Vec<_> = step
+        .args
+        .iter()
+        .map(|(key, value)| (key.as_str(), plain(scene, key, value).into()))
+        .collect();
+    canvas.fit(
+        x + DOES,
+        at.y,
+        room - DOES,
+        &texts.with(&step.note, &blanks),
+        scene.of(Paint::Text),
+    );
 }
 
 /// What a step tells, with plain words for what a message asks.
@@ -133,7 +159,9 @@ fn plain(scene: &Scene<'_>, key: &str, value: &str) -> String {
 /// The bricks to which it goes, lit where it has come in; below each what that means for its disk.
 fn disks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, steps: &[&Step]) {
     let mut bricks: Vec<&str> = Vec::new();
-    for brick in steps.iter().filter(|step| step.layer == "client").filter_map(|step| step.args.get("brick")) {
+    for brick in
+        steps.iter().filter(|step| step.layer == "client").filter_map(|step| step.args.get("brick"))
+    {
         if !bricks.contains(&brick.as_str()) {
             bricks.push(brick);
         }
@@ -142,23 +170,48 @@ fn disks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, steps: &[&Step]
     let (theme, gap) = (canvas.theme, u16::from(area.height > 3));
     for (brick, at) in bricks.iter().zip(beside(area, bricks.len())) {
         let there = steps.iter().any(|step| step.who == *brick);
-        let style = if there { theme.on(Paint::Ink, Paint::Lit(4)) } else { theme.on(Paint::Soft(4), Paint::Dark(4)) };
+        let style = if there {
+            theme.on(Paint::Ink, Paint::Lit(4))
+        } else {
+            theme.on(Paint::Soft(4), Paint::Dark(4))
+        };
         if gap > 0 {
             let middle = f64::from(at.x * 2 + at.width);
-            (0..2).for_each(|dot| canvas.dot((middle, f64::from(at.y * 4 + dot * 2)), theme.of(Paint::Half(4))));
+            (0..2).for_each(|dot| {
+                canvas.dot((middle, f64::from(at.y * 4 + dot * 2)), theme.of(Paint::Half(4)))
+            });
             canvas.settle();
         }
         let server = brick.split(':').next().unwrap_or(brick);
         let name = format!(" {server}{}", if there { " ✓" } else { "" });
-        canvas.put(at.x, at.y + gap, &left(&name, at.width.into()), style.add_modifier(Modifier::BOLD));
+        canvas.put(
+            at.x,
+            at.y + gap,
+            &left(&name, at.width.into()),
+            style.add_modifier(Modifier::BOLD),
+        );
         // What is asked for itself, not the notes about it; where it lies is known.
-        let calls = steps.iter().filter(|step| step.who == *brick).filter_map(|step| step.args.get("calls"));
-        let call =
-            calls.flat_map(|calls| calls.split("; ")).find(|call| !call.starts_with("setxattr(")).unwrap_or_default();
+        let calls = steps
+            .iter()
+            .filter(|step| step.who == *brick)
+            .filter_map(|step| step.args.get("calls"));
+        let call = calls
+            .flat_map(|calls| calls.split("; "))
+            .find(|call| !call.starts_with("setxattr("))
+            .unwrap_or_default();
         let folder = brick.split_once(':').map_or("", |(_, path)| path);
         let call = call.replace(&format!("{folder}/"), "");
-        let call =
-            if columns(&call) + 1 > at.width.into() { call.split('(').next().unwrap_or_default() } else { &call };
-        canvas.fit(at.x + 1, at.y + gap + 1, at.width.saturating_sub(1), call, scene.of(Paint::Text));
+        let call = if columns(&call) + 1 > at.width.into() {
+            call.split('(').next().unwrap_or_default()
+        } else {
+            &call
+        };
+        canvas.fit(
+            at.x + 1,
+            at.y + gap + 1,
+            at.width.saturating_sub(1),
+            call,
+            scene.of(Paint::Text),
+        );
     }
 }

@@ -44,11 +44,15 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     // Before the nodes began anew others led: that time is told as it was then.
     let anew = |now| spans.first().is_none_or(|first| first.time.start > now);
     let then = scene.ui.moment.as_ref().filter(|moment| scene.past && anew(moment.now));
-    let then = then.map(|moment| self::spans(&moment.world, &scene.ui.texts)).filter(|then| !then.is_empty());
+    let then = then
+        .map(|moment| self::spans(&moment.world, &scene.ui.texts))
+        .filter(|then| !then.is_empty());
     spans = then.unwrap_or(spans);
     let y = area.bottom().saturating_sub(1);
     let mut x = area.x;
-    for (span, width) in spans.iter().rev().zip(widths(&spans, room)).collect::<Vec<_>>().into_iter().rev() {
+    for (span, width) in
+        spans.iter().rev().zip(widths(&spans, room)).collect::<Vec<_>>().into_iter().rev()
+    {
         let style = match span.term {
             Some(term) => theme.on(Paint::Soft(term), Paint::Mid(term)),
             None => theme.on(Paint::Text, Paint::Raised),
@@ -64,7 +68,10 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
             let from = x + u16::try_from(past).unwrap_or(0);
             // What was still to come then.
             let ground = span.term.map_or(Paint::Ground, Paint::Dark);
-            canvas.tint(Rect { x: from, y, width: end - from, height: 1 }, theme.on(Paint::Dim, ground));
+            canvas.tint(
+                Rect { x: from, y, width: end - from, height: 1 },
+                theme.on(Paint::Dim, ground),
+            );
         }
         if !theme.grounds() {
             canvas.put(end, y, "╎", theme.of(Paint::Way));
@@ -73,7 +80,11 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     }
     canvas.settle();
     let at = area.right().saturating_sub(u16::try_from(columns(&now)).unwrap_or(0));
-    let style = if scene.past || frozen { theme.on(Paint::Ink, Paint::Bright) } else { theme.of(Paint::Bright) };
+    let style = if scene.past || frozen {
+        theme.on(Paint::Ink, Paint::Bright)
+    } else {
+        theme.of(Paint::Bright)
+    };
     canvas.put(at, y, &now, style);
 }
 
@@ -108,12 +119,18 @@ fn spans(world: &World, texts: &Texts) -> Vec<Span> {
     for (i, era) in eras.iter().enumerate() {
         let next = eras.get(i + 1).map_or(now, |next| next.from).max(era.from);
         let until = era.until.unwrap_or(next).clamp(era.from, next);
-        let name = |id| texts.with(id, &[("leader", era.leader.as_str().into()), ("term", era.term.into())]);
+        let name = |id| {
+            texts.with(id, &[("leader", era.leader.as_str().into()), ("term", era.term.into())])
+        };
         let mut words = vec![name("era-leads"), name("era-term"), era.term.to_string()];
         // An old leader that has not heard of it.
         let still = eras[..i].iter().rev().find(|old| i + 1 == eras.len() && old.until.is_none());
-        let still = still
-            .map(|old| texts.with("era-still", &[("leader", old.leader.as_str().into()), ("term", old.term.into())]));
+        let still = still.map(|old| {
+            texts.with(
+                "era-still",
+                &[("leader", old.leader.as_str().into()), ("term", old.term.into())],
+            )
+        });
         let still = still.unwrap_or_default();
         if !still.is_empty() {
             words.insert(0, format!("{}{still}", words[0]));
@@ -136,17 +153,29 @@ fn storage(world: &World, era: &StorageEra, end: u64, texts: &Texts) -> Span {
         Storage::Volume { name, up, all, replicated } => {
             let id = if *replicated { "era-copies" } else { "era-bricks" };
             let copies = texts.with(id, &[("up", (*up).into()), ("all", (*all).into())]);
-            let blanks =
-                [("volume", name.as_str().into()), ("copies", copies.as_str().into()), ("files", era.behind.into())];
-            (vec![texts.with("era-volume", &blanks), copies, format!("{up}/{all}")], (up == all).then_some(1))
+            let blanks = [
+                ("volume", name.as_str().into()),
+                ("copies", copies.as_str().into()),
+                ("files", era.behind.into()),
+            ];
+            (
+                vec![texts.with("era-volume", &blanks), copies, format!("{up}/{all}")],
+                (up == all).then_some(1),
+            )
         }
         Storage::Union(branches) => {
-            let names: Vec<String> = branches.iter().map(|(path, may)| format!("{} {may}", short(path))).collect();
+            let names: Vec<String> =
+                branches.iter().map(|(path, may)| format!("{} {may}", short(path))).collect();
             let names: Vec<&str> = names.iter().map(String::as_str).collect();
             let top = names.first().copied().unwrap_or("");
-            let over = |below| texts.with("era-union", &[("top", top.into()), ("below", texts.list(below).into())]);
+            let over = |below| {
+                texts.with("era-union", &[("top", top.into()), ("below", texts.list(below).into())])
+            };
             let whole = if names.len() > 1 { over(&names[1..]) } else { top.to_owned() };
-            (vec![whole, top.to_owned()], branches.first().map(|(path, _)| colour(world, [].iter(), path)))
+            (
+                vec![whole, top.to_owned()],
+                branches.first().map(|(path, _)| colour(world, [].iter(), path)),
+            )
         }
     };
     Span { texts: words, term, time: era.from..end.max(era.from) }
@@ -173,6 +202,8 @@ fn widths(spans: &[Span], room: usize) -> Vec<usize> {
         .iter()
         .rev()
         .zip(&least)
-        .map(|(span, least)| least + (left as u128 * u128::from(long(span)) / u128::from(all)) as usize)
+        .map(|(span, least)| {
+            least + (left as u128 * u128::from(long(span)) / u128::from(all)) as usize
+        })
         .collect()
 }

@@ -34,15 +34,18 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
 /// The names of a union and the layers that have them; `seen` heads the first column.
 pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head, mount: &Mount) {
     let paths = mount.branches.iter().map(|branch| &branch.path);
-    let colours: Vec<Term> = paths.clone().map(|path| colour(scene.world, paths.clone(), path)).collect();
+    let colours: Vec<Term> =
+        paths.clone().map(|path| colour(scene.world, paths.clone(), path)).collect();
     let branch = |(i, branch): (usize, &BranchInfo)| Head {
         name: [short(&branch.path).to_owned(), branch.permission.clone()],
         below: branch.path.clone(),
         colour: Some(colours[i]),
     };
-    let heads: Vec<Head> = std::iter::once(seen).chain(mount.branches.iter().enumerate().map(branch)).collect();
+    let heads: Vec<Head> =
+        std::iter::once(seen).chain(mount.branches.iter().enumerate().map(branch)).collect();
     let row = |name: &UnionName| {
-        let shown = name.path.trim_start_matches('/').to_owned() + if name.folder { "/" } else { "" };
+        let shown =
+            name.path.trim_start_matches('/').to_owned() + if name.folder { "/" } else { "" };
         // The names may be of a moment when there were more branches.
         let seen = match name.given.first().and_then(|i| colours.get(*i)) {
             Some(colour) => Cell::Lit(*colour, shown),
@@ -63,8 +66,14 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
 
 /// A layer's colour, which it keeps whatever else comes and goes: the lowest of the first union has the first. `now`: the branches of
 /// the union that is looked at, topmost first.
-pub fn colour<'a>(world: &'a World, now: impl DoubleEndedIterator<Item = &'a String>, layer: &str) -> Term {
-    let then = |era: &'a StorageEra| if let Storage::Union(branches) = &era.of { &branches[..] } else { &[] };
+pub fn colour<'a>(
+    world: &'a World,
+    now: impl DoubleEndedIterator<Item = &'a String>,
+    layer: &str,
+) -> Term {
+    let then = |era: &'a StorageEra| {
+        if let Storage::Union(branches) = &era.of { &branches[..] } else { &[] }
+    };
     let then = world.storage.iter().flat_map(|era| then(era).iter().rev().map(|(path, _)| path));
     let mut known: Vec<&String> = Vec::new();
     for path in then.chain(now.rev()) {
@@ -87,7 +96,9 @@ fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cel
         () if name.hidden.contains(&branch) => Cell::Dark(colour, scene.tr("union-hidden")),
         () if name.given == [branch] => Cell::Lit(colour, scene.tr("union-gives")),
         () if name.given.contains(&branch) => Cell::Dark(colour, scene.tr("union-merged")),
-        () if name.whiteouts.contains(&branch) => Cell::No(format!("✗ {}", scene.tr("union-removed"))),
+        () if name.whiteouts.contains(&branch) => {
+            Cell::No(format!("✗ {}", scene.tr("union-removed")))
+        }
         () => Cell::Empty,
     }
 }
@@ -95,9 +106,13 @@ fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cel
 /// The names for so many rows, and how many more there are: those of which the step speaks, then those that changed last, then those in
 /// which layers differ, then what lies on top.
 fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a UnionName>, usize) {
-    let goal = scene.ui.lesson.as_ref().map(|view| view.goal(scene.ui.texts.lang())).unwrap_or_default();
-    let is_meant = |name: &UnionName| goal.split('`').any(|word| word.trim_matches('/') == name.path.trim_matches('/'));
-    let changed: Vec<&str> = scene.world.recent.iter().rev().filter_map(|event| changed(&event.what)).collect();
+    let goal =
+        scene.ui.lesson.as_ref().map(|view| view.goal(scene.ui.texts.lang())).unwrap_or_default();
+    let is_meant = |name: &UnionName| {
+        goal.split('`').any(|word| word.trim_matches('/') == name.path.trim_matches('/'))
+    };
+    let changed: Vec<&str> =
+        scene.world.recent.iter().rev().filter_map(|event| changed(&event.what)).collect();
     let rank = |name: &&UnionName| {
         let last = changed.iter().position(|path| *path == name.path).unwrap_or(changed.len());
         (!is_meant(name), last, name.given == [mount.branches.len().saturating_sub(1)])

@@ -31,10 +31,11 @@ const LEAST: u16 = 17;
 /// Draws the servers, with what the volume in which something happened last has on them.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.ui.theme, scene.pane(), area, buffer);
-    let (sentences, paint): (_, fn(&mut Canvas<'_>, &Scene<'_>, Rect)) = match scene.world.volume.latest() {
-        Some(volume) => (sentences(scene, volume), bricks),
-        None => (acquaintance(scene), pool),
-    };
+    let (sentences, paint): (_, fn(&mut Canvas<'_>, &Scene<'_>, Rect)) =
+        match scene.world.volume.latest() {
+            Some(volume) => (sentences(scene, volume), bricks),
+            None => (acquaintance(scene), pool),
+        };
     let rest = say(&mut canvas, scene, sentences);
     paint(&mut canvas, scene, rest);
 }
@@ -44,8 +45,9 @@ fn managers<'a>(scene: &Scene<'a>) -> (Vec<&'a str>, impl Fn(&str, &str) -> bool
     let world = scene.world;
     let known = || world.volume.pool.values().flatten().map(|(peer, _)| peer);
     // One that was switched off and that nobody knows is not there.
-    let is_there =
-        |one: &&Process| one.role == "glusterd" && (one.is_alive() || known().any(|peer| *peer == one.machine));
+    let is_there = |one: &&Process| {
+        one.role == "glusterd" && (one.is_alive() || known().any(|peer| *peer == one.machine))
+    };
     let managers = world.processes.values().filter(is_there);
     let knows = |a: &str, b: &str| {
         let peers = world.volume.pool.get(&format!("{a}/glusterd"));
@@ -59,7 +61,8 @@ fn managers<'a>(scene: &Scene<'a>) -> (Vec<&'a str>, impl Fn(&str, &str) -> bool
 fn acquaintance(scene: &Scene<'_>) -> Sentences {
     let (servers, knows) = managers(scene);
     let texts = &scene.ui.texts;
-    let alone: Vec<&str> = servers.iter().copied().filter(|a| !servers.iter().any(|b| knows(a, b))).collect();
+    let alone: Vec<&str> =
+        servers.iter().copied().filter(|a| !servers.iter().any(|b| knows(a, b))).collect();
     let id = match (servers.len(), alone.len()) {
         (0, _) => return Sentences { rest: scene.tr("volume-empty"), ..Sentences::default() },
         (all, alone) if all == alone => "pool-none",
@@ -78,14 +81,16 @@ fn pool(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     let high = area.height.min(2 + u16::try_from(servers.len()).unwrap_or(0).max(3));
     let area = Rect { height: high, y: area.y + (area.height - high) / 3, ..area };
     for (server, at) in servers.iter().zip(beside(area, servers.len())) {
-        let known: Vec<&str> = servers.iter().copied().filter(|other| knows(server, other)).collect();
+        let known: Vec<&str> =
+            servers.iter().copied().filter(|other| knows(server, other)).collect();
         let (ground, ink) = match known.is_empty() {
             true => (canvas.theme.on(Paint::Text, Paint::Raised), Paint::Bright),
             false => (canvas.theme.on(Paint::Ink, Paint::Lit(1)), Paint::Ink),
         };
         node_box::body(canvas, at, (ground, ground));
         let (x, room) = (at.x + 2, at.width.saturating_sub(3));
-        let strong = if known.is_empty() { scene.of(ink) } else { ground }.add_modifier(Modifier::BOLD);
+        let strong =
+            if known.is_empty() { scene.of(ink) } else { ground }.add_modifier(Modifier::BOLD);
         canvas.fit(x, at.y + 1, room, server, strong);
         let words = if known.is_empty() { "pool-alone" } else { "pool-knows" };
         let words = scene.ui.texts.with(words, &[("who", scene.ui.texts.list(&known).into())]);
@@ -104,22 +109,43 @@ fn process<'a>(scene: &Scene<'a>, brick: &Brick) -> Option<&'a Process> {
 pub fn bricks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     let Some(volume) = scene.world.volume.latest() else { return };
     let count = volume.bricks.len();
-    let abreast = if volume.is_replicated() { volume.replica } else { count.min((area.width / LEAST).max(1).into()) };
+    let abreast = if volume.is_replicated() {
+        volume.replica
+    } else {
+        count.min((area.width / LEAST).max(1).into())
+    };
     let lines = u16::try_from(count.div_ceil(abreast)).unwrap_or(u16::MAX).max(1);
     let files = files(scene, volume);
     // What the plates do not need is for the ways to them; of a larger plate one sees more from afar.
     let needed = 6 + 2 * u16::try_from(files.len()).unwrap_or(0).max(2);
-    let spare = if is_far(canvas, scene) { 0 } else { area.height.saturating_sub(needed.saturating_mul(lines) + 2) };
+    let spare = if is_far(canvas, scene) {
+        0
+    } else {
+        area.height.saturating_sub(needed.saturating_mul(lines) + 2)
+    };
     let ways = 1 + spare.clamp(u16::from(area.height > 12), 6);
     let roof = Rect { x: area.x + 1, width: area.width.saturating_sub(2), height: 1, ..area };
     self::roof(canvas, scene, volume, roof);
-    let below = Rect { y: roof.bottom() + ways, height: area.height.saturating_sub(roof.height + ways), ..area };
+    let below = Rect {
+        y: roof.bottom() + ways,
+        height: area.height.saturating_sub(roof.height + ways),
+        ..area
+    };
     let high = below.height / lines;
     for (line, bricks) in (0..).zip((0..count).collect::<Vec<_>>().chunks(abreast)) {
-        let row = Rect { y: below.y + line * high, height: high.saturating_sub(u16::from(line + 1 < lines)), ..below };
+        let row = Rect {
+            y: below.y + line * high,
+            height: high.saturating_sub(u16::from(line + 1 < lines)),
+            ..below
+        };
         for (i, at) in bricks.iter().zip(beside(row, abreast)) {
             if line == 0 {
-                way(canvas, scene, &volume.bricks[*i], Rect { y: roof.bottom(), height: ways, ..at });
+                way(
+                    canvas,
+                    scene,
+                    &volume.bricks[*i],
+                    Rect { y: roof.bottom(), height: ways, ..at },
+                );
             }
             brick(canvas, scene, volume, *i, at, &files);
         }
@@ -133,7 +159,13 @@ fn is_far(canvas: &Canvas<'_>, scene: &Scene<'_>) -> bool {
 
 /// The mount, over all of them.
 fn roof(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, at: Rect) {
-    let mount = scene.world.volume.mounts.iter().find(|(_, mounted)| *mounted == volume.name).map(|(at, _)| at);
+    let mount = scene
+        .world
+        .volume
+        .mounts
+        .iter()
+        .find(|(_, mounted)| *mounted == volume.name)
+        .map(|(at, _)| at);
     let process = mount.and_then(|at| scene.world.processes.get(&format!("mount:{at}")));
     let bad = canvas.theme.on(Paint::Refusal, Paint::Refused);
     let (style, id) = match process.map(|process| &process.state) {
@@ -147,7 +179,9 @@ fn roof(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, at: Rect) {
     let name = mount.unwrap_or(&volume.name);
     let wide = u16::try_from(columns(name) + 1 + columns(&words)).unwrap_or(u16::MAX);
     let x = at.x + at.width.saturating_sub(wide) / 2;
-    let end = canvas.fit(x, at.y, at.right().saturating_sub(x), name, style.add_modifier(Modifier::BOLD)) + 1;
+    let end =
+        canvas.fit(x, at.y, at.right().saturating_sub(x), name, style.add_modifier(Modifier::BOLD))
+            + 1;
     canvas.fit(end, at.y, at.right().saturating_sub(end), &words, style);
 }
 
@@ -166,7 +200,10 @@ fn way(canvas: &mut Canvas<'_>, scene: &Scene<'_>, brick: &Brick, at: Rect) {
             let (mark, ground) = if there { ("✓ ", Paint::Good) } else { ("", Paint::Soft(1)) };
             let whole = format!(" {mark}{} {path} ", request::word(scene, what));
             let fits = columns(&whole) <= at.width.into();
-            (if fits { whole } else { format!(" {mark}{path} ") }, canvas.theme.on(Paint::Ink, ground))
+            (
+                if fits { whole } else { format!(" {mark}{path} ") },
+                canvas.theme.on(Paint::Ink, ground),
+            )
         }
         None => return,
     };
@@ -176,7 +213,14 @@ fn way(canvas: &mut Canvas<'_>, scene: &Scene<'_>, brick: &Brick, at: Rect) {
 }
 
 /// A brick: its server, its path, what names belong to it, and its files.
-fn brick(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, i: usize, at: Rect, files: &[File]) {
+fn brick(
+    canvas: &mut Canvas<'_>,
+    scene: &Scene<'_>,
+    volume: &Volume,
+    i: usize,
+    at: Rect,
+    files: &[File],
+) {
     let (theme, brick, set) = (canvas.theme, &volume.bricks[i], colour(volume, i));
     let down = volume.status == Status::Started && !scene.world.is_up(&brick.name());
     let (role, mark) = match process(scene, brick).map(|p| &p.state) {
@@ -184,7 +228,8 @@ fn brick(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, i: usize, 
         _ if down => ("volume-brick-down", scene.of(Paint::Bad)),
         _ => ("volume-brick", theme.on(Paint::Soft(set), Paint::Dark(set))),
     };
-    let style = if down { theme.of(Paint::Dim) } else { theme.on(Paint::Soft(set), Paint::Dark(set)) };
+    let style =
+        if down { theme.of(Paint::Dim) } else { theme.on(Paint::Soft(set), Paint::Dark(set)) };
     if down {
         // Its name stands in the outline.
         node_box::ghost(canvas, at);
@@ -207,7 +252,12 @@ fn brick(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, i: usize, 
     let large = is_far(canvas, scene) && at.height > 7 && room > 26 && number.len() == 1;
     let (x, room) = if large { (x + 9, room - 9) } else { (x, room) };
     if large {
-        large_node::name(canvas, (at.x + 2, at.y + 2), &number, if down { theme.of(Paint::Way) } else { style });
+        large_node::name(
+            canvas,
+            (at.x + 2, at.y + 2),
+            &number,
+            if down { theme.of(Paint::Way) } else { style },
+        );
     }
     let mut first = at.y + 1;
     let mut heads = vec![tail(&brick.path, room.into())];
@@ -218,7 +268,13 @@ fn brick(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, i: usize, 
     }
     first += u16::try_from(heads.len()).unwrap_or(0);
     let below = Rect { x, y: first, width: room, height: at.bottom().saturating_sub(first) };
-    contents(canvas, scene, below, i, files.iter().filter(|file| is_of_set(volume, i, file)).collect());
+    contents(
+        canvas,
+        scene,
+        below,
+        i,
+        files.iter().filter(|file| is_of_set(volume, i, file)).collect(),
+    );
 }
 
 /// Whether a file lies in the set of a brick.
@@ -228,7 +284,13 @@ fn is_of_set(volume: &Volume, brick: usize, (_, cells): &File) -> bool {
 }
 
 /// What a brick has of these files, a row each.
-fn contents(canvas: &mut Canvas<'_>, scene: &Scene<'_>, at: Rect, brick: usize, mut files: Vec<&File>) {
+fn contents(
+    canvas: &mut Canvas<'_>,
+    scene: &Scene<'_>,
+    at: Rect,
+    brick: usize,
+    mut files: Vec<&File>,
+) {
     let (rows, room) = (usize::from(at.height), usize::from(at.width));
     let more = surplus(files.len(), rows);
     files.truncate(files.len() - more);
@@ -244,7 +306,9 @@ fn contents(canvas: &mut Canvas<'_>, scene: &Scene<'_>, at: Rect, brick: usize, 
         _ => 2,
     };
     let height = if step == 4 { 3 } else { 1 };
-    for ((path, cells), y) in files.into_iter().zip((at.y + u16::from(step > 1)..at.bottom()).step_by(step)) {
+    for ((path, cells), y) in
+        files.into_iter().zip((at.y + u16::from(step > 1)..at.bottom()).step_by(step))
+    {
         let (text, style) = (cells[brick].text(), cells[brick].style(canvas.theme));
         // A name says more than a size.
         let fits = columns(path) + columns(text) + 3 <= room;
@@ -259,7 +323,12 @@ fn contents(canvas: &mut Canvas<'_>, scene: &Scene<'_>, at: Rect, brick: usize, 
 
 /// Which hashes of names belong to a brick, where names are spread over several.
 fn hashes(scene: &Scene<'_>, volume: &Volume, brick: usize) -> Option<String> {
-    let files = scene.world.volume.files.get(&volume.bricks[brick].name()).filter(|_| volume.set_count() > 1)?;
+    let files = scene
+        .world
+        .volume
+        .files
+        .get(&volume.bricks[brick].name())
+        .filter(|_| volume.set_count() > 1)?;
     files.range.map(|(first, last)| format!("{first:08x}-{last:08x}"))
 }
 
@@ -277,8 +346,12 @@ fn files(scene: &Scene<'_>, volume: &Volume) -> Vec<File> {
     let is_well = |copy: &Copy| matches!(copy, Copy::Good(_) | Copy::None);
     files.sort_by_key(|file| (file.copies.iter().all(is_well), Reverse(file.written)));
     let file = |file: Copies<'_>| {
-        let cells = file.copies.iter().enumerate().map(|(i, copy)| cell(scene, volume, i, *copy, &file));
-        (file.path.trim_start_matches('/').to_owned() + if file.folder { "/" } else { "" }, cells.collect())
+        let cells =
+            file.copies.iter().enumerate().map(|(i, copy)| cell(scene, volume, i, *copy, &file));
+        (
+            file.path.trim_start_matches('/').to_owned() + if file.folder { "/" } else { "" },
+            cells.collect(),
+        )
     };
     files.into_iter().map(file).collect()
 }
@@ -289,7 +362,10 @@ fn cell(scene: &Scene<'_>, volume: &Volume, brick: usize, copy: Copy, file: &Cop
     let size = |bytes| if file.folder { String::new() } else { size(bytes) };
     let text = || {
         let files = &scene.world.volume.files.get(&volume.bricks[brick].name())?.list;
-        files.iter().find(|other| other.path == file.path && !other.text.is_empty()).map(|file| file.text.clone())
+        files
+            .iter()
+            .find(|other| other.path == file.path && !other.text.is_empty())
+            .map(|file| file.text.clone())
     };
     match copy {
         Copy::None => Cell::Empty,
@@ -298,7 +374,9 @@ fn cell(scene: &Scene<'_>, volume: &Volume, brick: usize, copy: Copy, file: &Cop
         }
         Copy::Good(bytes) => Cell::Dark(colour, size(bytes)),
         Copy::Old => Cell::Dark(colour + 1, scene.tr("copy-old")),
-        Copy::Split => Cell::Lit(colour + brick as Term, text().unwrap_or_else(|| scene.tr("copy-split"))),
+        Copy::Split => {
+            Cell::Lit(colour + brick as Term, text().unwrap_or_else(|| scene.tr("copy-split")))
+        }
         Copy::Missing => Cell::No(scene.tr("copy-missing")),
         Copy::Link => Cell::Dark(colour, scene.tr("copy-link")),
         Copy::Unknown(_) => Cell::No(scene.tr("copy-unknown")),
@@ -307,15 +385,24 @@ fn cell(scene: &Scene<'_>, volume: &Volume, brick: usize, copy: Copy, file: &Cop
 
 /// Of the set that has lost most, whether the bricks that run are enough, and how many they are.
 fn weakest(scene: &Scene<'_>, volume: &Volume) -> (bool, usize) {
-    let up = |set: &[Brick]| (0..set.len()).filter(|i| scene.world.is_up(&set[*i].name())).collect::<Kids>();
+    let up = |set: &[Brick]| {
+        (0..set.len()).filter(|i| scene.world.is_up(&set[*i].name())).collect::<Kids>()
+    };
     let sets = volume.sets().map(up).enumerate();
-    sets.map(|(set, up)| (Shape::of(volume, set).suffices(up), up.count())).min().unwrap_or_default()
+    sets.map(|(set, up)| (Shape::of(volume, set).suffices(up), up.count()))
+        .min()
+        .unwrap_or_default()
 }
 
 /// That too few bricks run of the volume on whose mount a line was typed, or that it names, if so.
 pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
     let What::Typed { line, folder, .. } = &event.what else { return None };
-    let (_, name) = scene.world.volume.mounts.iter().find(|(at, _)| [line, folder].iter().any(|is| is.contains(at)))?;
+    let (_, name) = scene
+        .world
+        .volume
+        .mounts
+        .iter()
+        .find(|(at, _)| [line, folder].iter().any(|is| is.contains(at)))?;
     let volume = scene.world.volume.volumes.get(name).filter(|volume| !weakest(scene, volume).0)?;
     let Sentences { head, rest, .. } = sentences(scene, volume);
     Some(head.clone() + &" ".repeat(gap(&head).into()) + &rest)
@@ -325,7 +412,12 @@ pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
 fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
     let (texts, files) = (&scene.ui.texts, scene.world.volume.copies(volume));
     let hosts = |is: &dyn Fn(usize) -> bool| {
-        let hosts = volume.bricks.iter().enumerate().filter(|(i, _)| is(*i)).map(|(_, brick)| brick.host.as_str());
+        let hosts = volume
+            .bricks
+            .iter()
+            .enumerate()
+            .filter(|(i, _)| is(*i))
+            .map(|(_, brick)| brick.host.as_str());
         texts.list(&hosts.collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>())
     };
     let is_up = |brick: &Brick| scene.world.is_up(&brick.name());
@@ -353,15 +445,21 @@ fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
         Status::Stopped => ("volume-stopped", "volume-stopped-rest"),
         Status::Started if split.is_some() => ("volume-split", "volume-split-rest"),
         Status::Started if down == 0 && behind > 0 => ("volume-heals", "volume-heals-rest"),
-        Status::Started if down == 0 && volume.is_replicated() => ("volume-whole", "volume-whole-rest"),
+        Status::Started if down == 0 && volume.is_replicated() => {
+            ("volume-whole", "volume-whole-rest")
+        }
         Status::Started if down == 0 => ("volume-spread", "volume-spread-rest"),
         Status::Started if !volume.is_replicated() => ("volume-down", "volume-lost"),
         Status::Started if suffices => ("volume-down", "volume-goes-on"),
         Status::Started => ("volume-down", "volume-lacks"),
     };
     // Each server moves what lies on its own bricks.
-    let tasks = || scene.world.volume.tasks.get(&volume.name).into_iter().flat_map(|tasks| tasks.values());
-    let (moved, seen) = (tasks().map(|task| task.files).sum::<u64>(), tasks().map(|task| task.scanned).sum::<u64>());
+    let tasks =
+        || scene.world.volume.tasks.get(&volume.name).into_iter().flat_map(|tasks| tasks.values());
+    let (moved, seen) = (
+        tasks().map(|task| task.files).sum::<u64>(),
+        tasks().map(|task| task.scanned).sum::<u64>(),
+    );
     let why = match moved {
         _ if split.is_some() => say("volume-split-why"),
         _ if unknown.is_some() => say("volume-unknown"),

@@ -131,21 +131,34 @@ impl Loop {
 pub(super) fn caught<T>(work: impl FnOnce() -> Result<T, String>) -> Result<T, String> {
     let outcome = std::panic::catch_unwind(std::panic::AssertUnwindSafe(work));
     outcome.unwrap_or_else(|panic| {
-        let said = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref::<&str>().copied());
+        let said = panic
+            .downcast_ref::<String>()
+            .map(String::as_str)
+            .or(panic.downcast_ref::<&str>().copied());
         Err(format!("a fault of the program: {}", said.unwrap_or("no words")))
     })
 }
 
 /// Opens the world, and the lab in it.
-fn begin(host: &Host, lab: &Arc<lab::Lab>, opening: u64, mail: &UnboundedSender<Mail>) -> Result<Lab, String> {
+fn begin(
+    host: &Host,
+    lab: &Arc<lab::Lab>,
+    opening: u64,
+    mail: &UnboundedSender<Mail>,
+) -> Result<Lab, String> {
     let Entrance { socket, inside, lines } = host.ask(&Request::Open(lab.id.clone()))?;
-    let reach = |e: io::Error| format!("the lab's world does not answer at {}: {e}", socket.display());
+    let reach =
+        |e: io::Error| format!("the lab's world does not answer at {}: {e}", socket.display());
     let client = Client::connect(&socket).map_err(reach)?;
     watch(&client, opening, mail.clone()).map_err(reach)?;
     let stage = Live::connect(&socket, "check").map_err(reach)?.through(lines);
     let (told, progress) = (mail.clone(), Progress::open(&progress::folder(), &lab.id));
     let changed = move || drop(told.send(Mail::Lesson(opening)));
-    Ok(Lab { client, session: Session::open(Arc::clone(lab), Arc::new(stage), progress, changed), inside })
+    Ok(Lab {
+        client,
+        session: Session::open(Arc::clone(lab), Arc::new(stage), progress, changed),
+        inside,
+    })
 }
 
 #[cfg(test)]

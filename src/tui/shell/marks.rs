@@ -70,7 +70,8 @@ impl Marks {
             "B" => return Some(Piece::Prompt),
             "C" => {
                 // Its number in the history comes first.
-                let line = rest.trim_start().trim_start_matches(|c: char| c.is_ascii_digit() || c == '*');
+                let line =
+                    rest.trim_start().trim_start_matches(|c: char| c.is_ascii_digit() || c == '*');
                 self.runs = Some((line.replace('\r', "").trim().to_owned(), now, Vec::new()));
                 return Some(Piece::Runs);
             }
@@ -80,7 +81,8 @@ impl Marks {
         let (status, folder) = rest.split_once(';').unwrap_or((rest, ""));
         let before = std::mem::replace(&mut self.folder, folder.into());
         // Who enters or leaves a container typed it where he was.
-        let folder = if folder.starts_with('/') == before.starts_with('/') { folder.into() } else { before };
+        let folder =
+            if folder.starts_with('/') == before.starts_with('/') { folder.into() } else { before };
         let (line, began, output) = self.runs.take()?;
         let status = status.parse().unwrap_or(0);
         Some(Piece::Typed(What::Typed { line, folder, status, output: plain(&output), began }))
@@ -133,11 +135,22 @@ mod tests {
             let mut marks = Marks::default();
             let (first, second) = said.as_bytes().split_at(at);
             let pieces = [marks.cut(first, 1), marks.cut(second, 1)].concat();
-            let text: Vec<u8> =
-                pieces.iter().flat_map(|p| if let Piece::Text(t) = p { t.clone() } else { vec![] }).collect();
-            assert_eq!(String::from_utf8_lossy(&text), "$ cat <<E\r\n\x1b[31mno;\x1b[0m\r\n$ ", "cut at {at}");
-            let others: Vec<_> = pieces.into_iter().filter(|p| !matches!(p, Piece::Text(_))).collect();
-            assert_eq!(others, [Piece::Prompt, Piece::Runs, Piece::Typed(typed.clone()), Piece::Prompt], "cut at {at}");
+            let text: Vec<u8> = pieces
+                .iter()
+                .flat_map(|p| if let Piece::Text(t) = p { t.clone() } else { vec![] })
+                .collect();
+            assert_eq!(
+                String::from_utf8_lossy(&text),
+                "$ cat <<E\r\n\x1b[31mno;\x1b[0m\r\n$ ",
+                "cut at {at}"
+            );
+            let others: Vec<_> =
+                pieces.into_iter().filter(|p| !matches!(p, Piece::Text(_))).collect();
+            assert_eq!(
+                others,
+                [Piece::Prompt, Piece::Runs, Piece::Typed(typed.clone()), Piece::Prompt],
+                "cut at {at}"
+            );
         }
     }
 
@@ -145,10 +158,13 @@ mod tests {
     #[test]
     fn a_shell_within_tells_its_lines() {
         let said = "\x1b]133;D;0;/\x07# \x1b]133;C;8  lxc-attach web\x07\x1b]133;D;0;web:/\x07# \x1b]133;C;1  ls\x07a\r\n\x1b]133;D;0;web:/\x07# \x1b]133;C;2  ls; exit\x07a\r\n\x1b]133;D;0;/\x07# ";
-        let lines = Marks::default().cut(said.as_bytes(), 1).into_iter().filter_map(|piece| match piece {
-            Piece::Typed(What::Typed { line, folder, output, .. }) => Some([line, folder, output]),
-            _ => None,
-        });
+        let lines =
+            Marks::default().cut(said.as_bytes(), 1).into_iter().filter_map(|piece| match piece {
+                Piece::Typed(What::Typed { line, folder, output, .. }) => {
+                    Some([line, folder, output])
+                }
+                _ => None,
+            });
         assert_eq!(
             lines.collect::<Vec<_>>(),
             [["lxc-attach web", "/", ""], ["ls", "web:/", "a\n"], ["ls; exit", "web:/", "a\n"]]
@@ -159,7 +175,10 @@ mod tests {
     #[test]
     fn a_screenful_is_no_output() {
         let mut marks = Marks::default();
-        let pieces = marks.cut(b"\x1b]133;C;1  vim a\x07\x1b[?1049hx\x1b[?1049l\x1b]133;D;0;/\x07", 1);
-        assert!(matches!(pieces.last(), Some(Piece::Typed(What::Typed { output, .. })) if output == "⋅⋅⋅"));
+        let pieces =
+            marks.cut(b"\x1b]133;C;1  vim a\x07\x1b[?1049hx\x1b[?1049l\x1b]133;D;0;/\x07", 1);
+        assert!(
+            matches!(pieces.last(), Some(Piece::Typed(What::Typed { output, .. })) if output == "⋅⋅⋅")
+        );
     }
 }

@@ -22,7 +22,8 @@ const READS: u64 = 1_500_000;
 /// A key in the hall, if it is the presenter's; and while a step is shown, one that would come between its lines.
 pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Option<Vec<Effect>> {
     if ui.hall.is_none() {
-        return (ui.is_shown() && keys::find(Where::Typing, key) != Some(Verb::Lend)).then(Vec::new);
+        return (ui.is_shown() && keys::find(Where::Typing, key) != Some(Verb::Lend))
+            .then(Vec::new);
     }
     let scrolls = matches!(keys::find(Where::Typing, key), Some(Verb::ShellUp | Verb::ShellDown));
     if scrolls || ui.shell.is_whole_screen() || ui.page.is_some() {
@@ -100,7 +101,9 @@ pub fn letter(ui: &mut Ui) -> Option<Effect> {
 pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> {
     let (Some(new), Some(hall)) = (ui.lesson.clone(), &mut ui.hall) else { return None };
     let lang = ui.texts.lang();
-    let begun = |view: &View| (view.at, view.record.steps.get(&view.step().id).and_then(|record| record.begun));
+    let begun = |view: &View| {
+        (view.at, view.record.steps.get(&view.step().id).and_then(|record| record.begun))
+    };
     let again = hall.again && old.is_some_and(|old| old.at == new.at);
     let Some(old) = old.filter(|old| begun(old) == begun(&new)) else {
         *hall = Hall { again, pressed: hall.pressed, ..Hall::default() };
@@ -118,11 +121,17 @@ pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> 
     }
     hall.missed &= !new.holds || old.holds;
     let before = said(old, lang);
-    if let Some((question, ..)) = said(&new, lang).into_iter().find(|said| said.2 && !before.contains(said)) {
+    if let Some((question, ..)) =
+        said(&new, lang).into_iter().find(|said| said.2 && !before.contains(said))
+    {
         (hall.told, ui.notice) = (Some(question), None);
     }
     let answer = ui.next(world).filter(|_| is_checked);
-    if let Some(Next::Wish(wish @ Wish::Answer(..))) = answer { Some(Effect::Lesson(wish)) } else { None }
+    if let Some(Next::Wish(wish @ Wish::Answer(..))) = answer {
+        Some(Effect::Lesson(wish))
+    } else {
+        None
+    }
 }
 
 /// Goes on to the next thing to be seen.

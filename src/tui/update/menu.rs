@@ -20,8 +20,17 @@ use super::{is_set, time};
 const COSTS: [Verb; 5] = [Verb::Hint, Verb::Share, Verb::Undo, Verb::Reset, Verb::Solve];
 
 /// What changes nothing but the view.
-pub const LOOKS: [Verb; 9] =
-    [Verb::Why, Verb::Share, Verb::Help, Verb::Zoom, Verb::Turn, Verb::Hall, Verb::Language, Verb::Theme, Verb::Redraw];
+pub const LOOKS: [Verb; 9] = [
+    Verb::Why,
+    Verb::Share,
+    Verb::Help,
+    Verb::Zoom,
+    Verb::Turn,
+    Verb::Hall,
+    Verb::Language,
+    Verb::Theme,
+    Verb::Redraw,
+];
 
 /// A key while the keyboard is lent. Esc and a key soon after it are one key with Alt to a terminal; tmux waits half a second for that.
 pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
@@ -59,7 +68,8 @@ fn aside(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     let Some(moment) = ui.moment.take() else { return vec![] };
     let mut effects = vec![];
     if verb == Verb::Why {
-        let last = || moment.world.recent.iter().filter(|event| is_message(event) || is_story(event));
+        let last =
+            || moment.world.recent.iter().filter(|event| is_message(event) || is_story(event));
         let here = ui.past.decided(&moment).or_else(|| last().max_by_key(|event| event.seq));
         here.map(|event| event.seq).into_iter().for_each(|seq| open(ui, Page::Why(seq)));
     } else {
@@ -92,7 +102,8 @@ pub fn ask_again(ui: &mut Ui, verb: Verb, blanks: &[(&str, FluentValue<'_>)]) {
 }
 
 fn choose(ui: &mut Ui, world: &World, key: KeyEvent) {
-    let digit = if let KeyCode::Char(c) = key.code { c.to_digit(10).unwrap_or(0) as usize } else { 0 };
+    let digit =
+        if let KeyCode::Char(c) = key.code { c.to_digit(10).unwrap_or(0) as usize } else { 0 };
     ui.node = world.raft.nodes.keys().nth(digit.wrapping_sub(1)).cloned();
     ui.lent = true;
 }
@@ -118,9 +129,17 @@ pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
         Verb::Share => {
             // A lecture is for all who heard it; of what one does alone, no more than what one asks about.
             let how_much = ui.hall.as_ref().map(|_| "--whole".to_owned());
-            let words =
-                ["moment".into(), "--world".into(), world.name.clone(), "--until".into(), world.seq.to_string()];
-            return vec![Effect::Aside("moment-written", words.into_iter().chain(how_much).collect())];
+            let words = [
+                "moment".into(),
+                "--world".into(),
+                world.name.clone(),
+                "--until".into(),
+                world.seq.to_string(),
+            ];
+            return vec![Effect::Aside(
+                "moment-written",
+                words.into_iter().chain(how_much).collect(),
+            )];
         }
         Verb::Hall => ui.hall = if ui.hall.is_some() { None } else { Some(Hall::default()) },
         Verb::Back => return vec![Effect::Leave { sure: false }],

@@ -19,7 +19,8 @@ const LINGERS: u64 = 500_000;
 pub fn go_on(ui: &mut Ui, world: &World, plays: bool) {
     ui.lent = true;
     let from = ui.moment.as_ref().filter(|_| !plays).map(|moment| moment.now);
-    ui.plays = from.map(|from| Play { since: ui.now, from, until: world.at, pace: 0, then: Then::IsNow });
+    ui.plays =
+        from.map(|from| Play { since: ui.now, from, until: world.at, pace: 0, then: Then::IsNow });
 }
 
 /// Goes to another moment: left and right by a message, up and down by an event, a page by a decision. After the last one it is
@@ -32,7 +33,9 @@ pub fn go(ui: &mut Ui, world: &World, key: KeyCode) {
     let one = if world.raft.nodes.is_empty() { is_story } else { is_message };
     let forward = matches!(key, KeyCode::Right | KeyCode::Down | KeyCode::PageDown);
     let moment = match key {
-        KeyCode::PageUp | KeyCode::PageDown => ui.past.turn(from, forward).and_then(|turn| ui.past.at(turn.seq)),
+        KeyCode::PageUp | KeyCode::PageDown => {
+            ui.past.turn(from, forward).and_then(|turn| ui.past.at(turn.seq))
+        }
         KeyCode::Home => ui.past.first(),
         KeyCode::Left | KeyCode::Right => ui.past.step(from, one, forward),
         _ => {
@@ -62,7 +65,9 @@ pub fn decisive(ui: &mut Ui) {
         let text = ui.tr("decisive-none");
         return ui.tell(Paint::Dim, text);
     };
-    let booted = |event: &&Event| event.seq < turn.seq && matches!(event.what, What::Raft(RaftEvent::Booted { .. }));
+    let booted = |event: &&Event| {
+        event.seq < turn.seq && matches!(event.what, What::Raft(RaftEvent::Booted { .. }))
+    };
     let begun = ui.past.events().rev().find(booted).map_or(0, |event| event.at);
     let from = turn.at.saturating_sub(BEFORE).max(begun);
     ui.decision = Some(turn.seq);
@@ -74,7 +79,8 @@ pub fn decisive(ui: &mut Ui) {
 /// Something was decided at this time: the picture lingers there, and then catches up. The world does not wait, and neither
 /// does the shell.
 pub fn linger(ui: &mut Ui, world: &World, from: u64) {
-    let lesson = ui.lesson.as_ref().filter(|lesson| lesson.phase.is_open() && lesson.step().lingers);
+    let lesson =
+        ui.lesson.as_ref().filter(|lesson| lesson.phase.is_open() && lesson.step().lingers);
     if lesson.is_some() && !world.is_fast() && !world.frozen && !ui.lent && ui.plays.is_none() {
         let until = from + if ui.hall.is_some() { 2 * LINGERS } else { LINGERS };
         ui.plays = Some(Play { since: ui.now, from, until, pace: SLOWER, then: Then::CatchesUp });
@@ -91,9 +97,17 @@ pub fn play(ui: &mut Ui) {
     }
     ui.plays = None;
     match play.then {
-        Then::Stands => ui.moment = ui.decision.and_then(|seq| ui.past.at(seq)).or_else(|| ui.moment.take()),
+        Then::Stands => {
+            ui.moment = ui.decision.and_then(|seq| ui.past.at(seq)).or_else(|| ui.moment.take())
+        }
         Then::CatchesUp if ui.now < now + 8 * LINGERS => {
-            ui.plays = Some(Play { since: ui.now, from: now, until: u64::MAX, pace: 1, then: Then::IsNow });
+            ui.plays = Some(Play {
+                since: ui.now,
+                from: now,
+                until: u64::MAX,
+                pace: 1,
+                then: Then::IsNow,
+            });
         }
         Then::CatchesUp | Then::IsNow => (ui.moment, ui.lent) = (None, false),
     }

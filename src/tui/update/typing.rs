@@ -47,7 +47,10 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
         },
         Some(Verb::Answer) => {
             let answer = answer(ui, key);
-            ui.waits = (answer.is_none() && (ui.checking() || ui.unjudged)).then_some(key).into_iter().collect();
+            ui.waits = (answer.is_none() && (ui.checking() || ui.unjudged))
+                .then_some(key)
+                .into_iter()
+                .collect();
             return answer.map(Effect::Lesson).into_iter().collect();
         }
         _ => return typed(ui, key),
@@ -134,7 +137,11 @@ fn scroll(ui: &mut Ui, world: &World, down: bool) {
         None => (ui.guide_scroll, guide::extent(&scene, layout.guide)),
     };
     let step = height.saturating_sub(2).max(1);
-    let new = if down { (at + step).min((lines + 1).saturating_sub(height)) } else { at.saturating_sub(step) };
+    let new = if down {
+        (at + step).min((lines + 1).saturating_sub(height))
+    } else {
+        at.saturating_sub(step)
+    };
     *if ui.page.is_some() { &mut ui.scroll } else { &mut ui.guide_scroll } = new;
     if new == at {
         // Who has read it is back; a presenter's remote has no Esc.

@@ -29,7 +29,9 @@ pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
         put(buffer, page, page.x, y, line, scene.of(Paint::Lit(4)));
         y += 1;
     }
-    let beside = page.x + 2 + LOGO.lines().map(columns).max().and_then(|w| u16::try_from(w).ok()).unwrap_or(0);
+    let beside = page.x
+        + 2
+        + LOGO.lines().map(columns).max().and_then(|w| u16::try_from(w).ok()).unwrap_or(0);
     let middle = y.saturating_sub(u16::try_from(LOGO.lines().count()).unwrap_or(0).div_ceil(2) + 1);
     put(buffer, page, beside, middle, &scene.tr("app-title"), scene.of(Paint::Bright));
     put(buffer, page, beside, middle + 1, &scene.tr("app-tagline"), scene.of(Paint::Dim));
@@ -43,12 +45,13 @@ pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
 /// While the labs are read; and where one cannot be, why. Gives the row below.
 fn nothing(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
     let why = &scene.ui.no_cards;
-    let (id, paint) = if why.is_empty() { ("list-empty", Paint::Dim) } else { ("list-failed", Paint::Bad) };
+    let (id, paint) =
+        if why.is_empty() { ("list-empty", Paint::Dim) } else { ("list-failed", Paint::Bad) };
     put(buffer, area, area.x, area.y, &scene.tr(id), scene.of(paint));
     let mut y = area.y + 1;
-    for line in
-        why.lines().flat_map(|why| wrap(&Line::from(scene.span(Paint::Text, why.to_owned())), area.width.into()))
-    {
+    for line in why.lines().flat_map(|why| {
+        wrap(&Line::from(scene.span(Paint::Text, why.to_owned())), area.width.into())
+    }) {
         put_line(buffer, area, y, &line);
         y += 1;
     }
@@ -90,7 +93,10 @@ fn row(scene: &Scene<'_>, card: &Card, chosen: bool, width: usize) -> Line<'stat
     Line::from(vec![
         Span::styled(if chosen { " ▸ " } else { "   " }, paint(Paint::Good)),
         Span::styled(title, paint(ink).add_modifier(bold)),
-        Span::styled(left(&places, 11), paint(if card.done > 0 { Paint::Good } else { Paint::Dim })),
+        Span::styled(
+            left(&places, 11),
+            paint(if card.done > 0 { Paint::Good } else { Paint::Dim }),
+        ),
         Span::styled(format!("{:>3}/{steps:<2} ", card.done), paint(Paint::Dim)),
     ])
 }

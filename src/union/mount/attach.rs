@@ -24,7 +24,8 @@ pub fn open_branch(path: &str, target: Option<&Path>) -> Result<Candidate<RealBr
     if target.is_some_and(|t| full.starts_with(t)) {
         return Err(bad(format!("branch {path} is the mount point itself or lies in it")));
     }
-    let branch = RealBranch::open(full.as_os_str()).map_err(|e| bad(format!("branch {path}: {}", e.desc())))?;
+    let branch = RealBranch::open(full.as_os_str())
+        .map_err(|e| bad(format!("branch {path}: {}", e.desc())))?;
     Ok(Candidate { branch, path: full.to_string_lossy().into_owned() })
 }
 
@@ -41,12 +42,20 @@ const MOUNT_FLAGS: [(&str, libc::c_ulong); 8] = [
 ];
 
 /// Mounts: type `fuse.aufs`.
-pub(super) fn mount_fuse(source: &str, options: &Options, target: &Path, kernel: &Kernel) -> Result<(), Refused> {
+pub(super) fn mount_fuse(
+    source: &str,
+    options: &Options,
+    target: &Path,
+    kernel: &Kernel,
+) -> Result<(), Refused> {
     let flags = mount_flags(options);
     let mount = Mount { source: OsStr::new(source), kind: "fuse.aufs", flags, max_read: 0 };
     kernel.mount(target, &mount).map_err(|errno| {
-        let hint =
-            if errno == Errno::EPERM { " (mounting needs root, here or in a world: `terrarium run`)" } else { "" };
+        let hint = if errno == Errno::EPERM {
+            " (mounting needs root, here or in a world: `terrarium run`)"
+        } else {
+            ""
+        };
         Refused::new(errno, format!("mount: {}{hint}", errno.desc()))
     })
 }
@@ -58,7 +67,11 @@ pub(super) fn kernel_words(options: &Options) -> impl Iterator<Item = &'static s
 
 /// The kernel's mount flags of an option list.
 fn mount_flags(options: &Options) -> libc::c_ulong {
-    let read_only = options.own.iter().rev().find_map(|o| if let Opt::ReadOnly(ro) = o { Some(*ro) } else { None });
+    let read_only = options
+        .own
+        .iter()
+        .rev()
+        .find_map(|o| if let Opt::ReadOnly(ro) = o { Some(*ro) } else { None });
     let words = MOUNT_FLAGS.iter().filter(|(word, _)| options.has(word)).map(|(_, flag)| flag);
     words.fold(if read_only == Some(true) { libc::MS_RDONLY } else { 0 }, |all, flag| all | flag)
 }
@@ -68,7 +81,8 @@ fn mount_flags(options: &Options) -> libc::c_ulong {
 /// # Errors
 /// `EBUSY` if a file is open for writing and the mount shall be read-only.
 pub fn remount_kernel(target: &Path, options: &Options) -> Result<(), Refused> {
-    let (none, flags) = (None::<&str>, MsFlags::from_bits_retain(libc::MS_REMOUNT | mount_flags(options)));
+    let (none, flags) =
+        (None::<&str>, MsFlags::from_bits_retain(libc::MS_REMOUNT | mount_flags(options)));
     mount(Some("none"), target, Some("none"), flags, none).map_err(|errno| {
         let hint = if errno == Errno::EBUSY { " (a file is open for writing)" } else { "" };
         Refused::new(errno, format!("remount: {}{hint}", errno.desc()))

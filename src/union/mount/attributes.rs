@@ -14,7 +14,8 @@ pub(super) fn fail(errno: Errno) -> FuseErrno {
 }
 
 pub(super) fn request_time(time: TimeOrNow) -> SetTime {
-    fuse::requested_time(time).map_or(SetTime::Now, |(secs, nanos)| SetTime::At(Time { secs, nanos }))
+    fuse::requested_time(time)
+        .map_or(SetTime::Now, |(secs, nanos)| SetTime::At(Time { secs, nanos }))
 }
 
 /// The kernel's 32-bit form of a device number (`new_encode_dev`), as FUSE carries it.
@@ -92,9 +93,11 @@ impl Writer {
 
     /// Whether his process is in a group neither by its own nor by its further groups. One that we cannot see counts as in it.
     pub fn is_outside(self, gid: u32) -> bool {
-        let status = std::fs::read_to_string(format!("/proc/{}/status", self.pid)).unwrap_or_default();
+        let status =
+            std::fs::read_to_string(format!("/proc/{}/status", self.pid)).unwrap_or_default();
         let groups = status.lines().find_map(|line| line.strip_prefix("Groups:"));
-        self.gid != gid && groups.is_some_and(|all| all.split_whitespace().all(|one| one.parse() != Ok(gid)))
+        self.gid != gid
+            && groups.is_some_and(|all| all.split_whitespace().all(|one| one.parse() != Ok(gid)))
     }
 }
 

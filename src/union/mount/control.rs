@@ -63,7 +63,10 @@ pub fn socket_of(target: &Path) -> io::Result<PathBuf> {
 /// Asks the mount at `target`.
 pub fn ask(target: &Path, asked: &Asked) -> Result<(), Refused> {
     let nobody = |e: io::Error| {
-        Refused::new(Errno::EINVAL, format!("{} is no union of terrarium's that answers ({e})", target.display()))
+        Refused::new(
+            Errno::EINVAL,
+            format!("{} is no union of terrarium's that answers ({e})", target.display()),
+        )
     };
     let mut stream = UnixStream::connect(socket_of(target).map_err(nobody)?).map_err(nobody)?;
     write_frame(&mut stream, asked).map_err(nobody)?;
@@ -98,7 +101,12 @@ impl Drop for Control {
 
 /// Listens for the mount at `target`, on a thread of its own. `None` if the socket cannot be had: the mount works, a remount
 /// will not.
-pub fn listen(shared: &Arc<Shared>, kernel: &Arc<Kernel>, target: &Path, reporter: &Reporter) -> Option<Control> {
+pub fn listen(
+    shared: &Arc<Shared>,
+    kernel: &Arc<Kernel>,
+    target: &Path,
+    reporter: &Reporter,
+) -> Option<Control> {
     let dev = device_of(target)?;
     let directory = directory();
     std::fs::create_dir_all(&directory).ok()?;
@@ -131,7 +139,10 @@ fn handle(
         }
         Asked::Remount { options, cwd } => {
             let done = remount::remount(&options, Path::new(&cwd), shared, kernel, target);
-            reporter.report(None, What::Process(Process::Recipe(remount::recipe(&options, shared, target))));
+            reporter.report(
+                None,
+                What::Process(Process::Recipe(remount::recipe(&options, shared, target))),
+            );
             done
         }
     };

@@ -33,7 +33,9 @@ fn data(from: &OwnedFd, to: &OwnedFd, end: libc::off_t) -> Result<()> {
         let (start, stop) = match lseek(from, at, Whence::SeekData) {
             Err(Errno::ENXIO) => return Ok(()),
             Err(_) => (at, end),
-            Ok(start) => (start, lseek(from, start, Whence::SeekHole).map_or(end, |stop| stop.min(end))),
+            Ok(start) => {
+                (start, lseek(from, start, Whence::SeekHole).map_or(end, |stop| stop.min(end)))
+            }
         };
         stretch(from, to, start, stop)?;
         at = stop;
@@ -50,7 +52,9 @@ fn stretch(from: &OwnedFd, to: &OwnedFd, mut at: libc::off_t, stop: libc::off_t)
             Ok(0) => return Ok(()),
             Ok(copied) => at += copied as libc::off_t,
             Err(Errno::EINTR) => {}
-            Err(Errno::EXDEV | Errno::EINVAL | Errno::ENOSYS | Errno::EOPNOTSUPP | Errno::EBADF) => {
+            Err(
+                Errno::EXDEV | Errno::EINVAL | Errno::ENOSYS | Errno::EOPNOTSUPP | Errno::EBADF,
+            ) => {
                 return by_hand(from, to, at, stop);
             }
             Err(e) => return Err(e),

@@ -41,7 +41,9 @@ impl Held {
     /// The top of a branch.
     pub fn top(fd: OwnedFd) -> Dir {
         static KEEPER: OnceLock<Arc<Keeper>> = OnceLock::new();
-        let new = || Arc::new(Keeper { limit: limit(), open: AtomicUsize::new(0), queue: Mutex::default() });
+        let new = || {
+            Arc::new(Keeper { limit: limit(), open: AtomicUsize::new(0), queue: Mutex::default() })
+        };
         let keeper = KEEPER.get_or_init(new).clone();
         keeper.open.fetch_add(1, Relaxed);
         let fd = Mutex::new(Some(Arc::new(fd)));
@@ -157,7 +159,8 @@ const OTHERS: usize = 512;
 
 /// How many directories are held open at most: three quarters of the descriptors that the process may have.
 pub fn limit() -> usize {
-    let all = getrlimit(Resource::RLIMIT_NOFILE).map_or(1024, |(now, _)| usize::try_from(now).unwrap_or(usize::MAX));
+    let all = getrlimit(Resource::RLIMIT_NOFILE)
+        .map_or(1024, |(now, _)| usize::try_from(now).unwrap_or(usize::MAX));
     (all / 4 * 3).saturating_sub(OTHERS).clamp(64, 1 << 18)
 }
 

@@ -63,7 +63,9 @@ impl Watcher {
             foreign = true;
             shared.union.changed_directly();
             self.0.poked.store(self.millis() + 1, Relaxed);
-            let same = latest.as_ref().is_some_and(|(info, seen)| info == &event[METADATA..] && *seen == mask);
+            let same = latest
+                .as_ref()
+                .is_some_and(|(info, seen)| info == &event[METADATA..] && *seen == mask);
             if !same {
                 self.handle_one(&event[METADATA..], mask, shared, kernel, &mut dirs);
                 latest = Some((event[METADATA..].to_vec(), mask));
@@ -76,7 +78,14 @@ impl Watcher {
     }
 
     /// `info` is one record: type, length, file system, file handle, name.
-    fn handle_one(&self, info: &[u8], mask: u64, shared: &Shared, kernel: &Kernel, dirs: &mut Vec<Named>) {
+    fn handle_one(
+        &self,
+        info: &[u8],
+        mask: u64,
+        shared: &Shared,
+        kernel: &Kernel,
+        dirs: &mut Vec<Named>,
+    ) {
         const HEADER: usize = 4 + 8 + 8;
         if info.len() < HEADER {
             return;
@@ -112,7 +121,8 @@ fn hurry() {
     let slice_nanos: u64 = 100_000;
     let mut attributes = [0u32; 12];
     attributes[0] = 48;
-    (attributes[6], attributes[7]) = ((slice_nanos & 0xffff_ffff) as u32, (slice_nanos >> 32) as u32);
+    (attributes[6], attributes[7]) =
+        ((slice_nanos & 0xffff_ffff) as u32, (slice_nanos >> 32) as u32);
     // SAFETY: 48 bytes as the first word says.
     unsafe { libc::syscall(libc::SYS_sched_setattr, 0, attributes.as_ptr(), 0) };
 }
@@ -145,10 +155,13 @@ fn regrouped(node: &Arc<Node<RealBranch>>, name: &OsStr, mask: u64) -> Option<Na
 fn regroup(dirs: &[Named], shared: &Shared, kernel: &Kernel) {
     let union = &shared.union;
     let nodes = union.nodes();
-    let dirs: HashSet<(u64, &OsStr)> = dirs.iter().map(|(dir, name)| (dir.ino, name.as_os_str())).collect();
+    let dirs: HashSet<(u64, &OsStr)> =
+        dirs.iter().map(|(dir, name)| (dir.ino, name.as_os_str())).collect();
     let changed = |node: &Node<RealBranch>| {
         node.kind == Kind::Dir
-            && node.name().is_some_and(|(parent, name)| dirs.contains(&(parent.ino, name.as_os_str())))
+            && node
+                .name()
+                .is_some_and(|(parent, name)| dirs.contains(&(parent.ino, name.as_os_str())))
     };
     let tops: HashSet<u64> = nodes.iter().filter(|n| changed(n)).map(|n| n.ino).collect();
     if tops.is_empty() {
@@ -181,7 +194,13 @@ fn regroup(dirs: &[Named], shared: &Shared, kernel: &Kernel) {
 }
 
 /// Somebody changed `name` in one of the branches of `node`.
-fn changed(node: &Arc<Node<RealBranch>>, name: &OsStr, mask: u64, shared: &Shared, kernel: &Kernel) {
+fn changed(
+    node: &Arc<Node<RealBranch>>,
+    name: &OsStr,
+    mask: u64,
+    shared: &Shared,
+    kernel: &Kernel,
+) {
     if name == "." || name.is_empty() {
         return kernel.refresh(node.ino);
     }

@@ -11,7 +11,8 @@ use std::path::Path;
 use nix::NixPath;
 use nix::fcntl::{AT_FDCWD, AtFlags, RenameFlags, readlinkat, renameat2};
 use nix::sys::stat::{
-    FchmodatFlags, Mode, SFlag, UtimensatFlags, fchmod, fchmodat, fstat, fstatat, futimens, mkdirat, mknodat, utimensat,
+    FchmodatFlags, Mode, SFlag, UtimensatFlags, fchmod, fchmodat, fstat, fstatat, futimens,
+    mkdirat, mknodat, utimensat,
 };
 use nix::sys::statvfs::{FsFlags, fstatvfs};
 use nix::sys::time::TimeSpec;
@@ -20,7 +21,9 @@ use nix::unistd::{Gid, Uid, UnlinkatFlags, fchownat, linkat, symlinkat, unlinkat
 
 use super::dir_handle::{Dir, Held};
 use crate::sys::{self, Of};
-use crate::union::branch::{At, Branch, Change, Entry, Errno, Key, Kind, Replace, Result, SetTime, Space, Stat, Time};
+use crate::union::branch::{
+    At, Branch, Change, Entry, Errno, Key, Kind, Replace, Result, SetTime, Space, Stat, Time,
+};
 
 /// The union of real directories.
 pub type RealUnion = crate::union::Union<RealBranch>;
@@ -68,7 +71,10 @@ fn spec(time: SetTime) -> TimeSpec {
 
 /// Runs `f` with a directory descriptor and a name in it, as the `at` calls take them; a directory itself is `.` in itself, a
 /// file has no name.
-fn with_at<T>(at: At<'_, RealBranch>, f: impl FnOnce(BorrowedFd<'_>, &OsStr) -> Result<T>) -> Result<T> {
+fn with_at<T>(
+    at: At<'_, RealBranch>,
+    f: impl FnOnce(BorrowedFd<'_>, &OsStr) -> Result<T>,
+) -> Result<T> {
     match at {
         At::Name(dir, name) => f(dir.fd()?.as_fd(), name),
         At::Dir(dir) => f(dir.fd()?.as_fd(), OsStr::new(".")),
@@ -125,7 +131,8 @@ impl Branch for RealBranch {
             opened => opened?,
         };
         let mut give = |entry: sys::RawEntry<'_>| {
-            let kind = (entry.kind != libc::DT_UNKNOWN).then(|| Kind::of_mode(u32::from(entry.kind) << 12));
+            let kind = (entry.kind != libc::DT_UNKNOWN)
+                .then(|| Kind::of_mode(u32::from(entry.kind) << 12));
             each(Entry { name: OsStr::from_bytes(entry.name), kind, ino: entry.ino });
         };
         let mut buffer = vec![0; 8 << 10];
@@ -139,7 +146,12 @@ impl Branch for RealBranch {
     }
 
     fn create(&self, at: &Self::Dir, name: &OsStr, mode: u32) -> Result<Self::File> {
-        sys::open_at(at.fd()?, name, libc::O_RDWR | libc::O_CREAT | libc::O_EXCL | libc::O_NOFOLLOW, mode)
+        sys::open_at(
+            at.fd()?,
+            name,
+            libc::O_RDWR | libc::O_CREAT | libc::O_EXCL | libc::O_NOFOLLOW,
+            mode,
+        )
     }
 
     fn mkdir(&self, at: &Self::Dir, name: &OsStr, mode: u32) -> Result<()> {
@@ -147,7 +159,13 @@ impl Branch for RealBranch {
     }
 
     fn mknod(&self, at: &Self::Dir, name: &OsStr, kind: Kind, mode: u32, rdev: u64) -> Result<()> {
-        mknodat(at.fd()?, name, SFlag::from_bits_truncate(kind.bits()), Mode::from_bits_truncate(mode), rdev)
+        mknodat(
+            at.fd()?,
+            name,
+            SFlag::from_bits_truncate(kind.bits()),
+            Mode::from_bits_truncate(mode),
+            rdev,
+        )
     }
 
     fn symlink(&self, at: &Self::Dir, name: &OsStr, target: &OsStr) -> Result<()> {
@@ -170,7 +188,14 @@ impl Branch for RealBranch {
         unlinkat(at.fd()?, name, UnlinkatFlags::RemoveDir)
     }
 
-    fn rename(&self, from: &Self::Dir, name: &OsStr, to: &Self::Dir, new: &OsStr, replace: Replace) -> Result<()> {
+    fn rename(
+        &self,
+        from: &Self::Dir,
+        name: &OsStr,
+        to: &Self::Dir,
+        new: &OsStr,
+        replace: Replace,
+    ) -> Result<()> {
         let (from, to) = (from.fd()?, to.fd()?);
         let rename = |flags| renameat2(&from, name, &to, new, flags);
         match replace {
@@ -217,7 +242,9 @@ impl Branch for RealBranch {
         match at {
             _ if (change.atime, change.mtime) == Default::default() => Ok(()),
             At::File(file) => futimens(file, &atime, &mtime),
-            _ => with_at(at, |dir, name| utimensat(dir, name, &atime, &mtime, UtimensatFlags::NoFollowSymlink)),
+            _ => with_at(at, |dir, name| {
+                utimensat(dir, name, &atime, &mtime, UtimensatFlags::NoFollowSymlink)
+            }),
         }
     }
 
@@ -289,7 +316,9 @@ fn chmod(at: At<'_, RealBranch>, mode: u32) -> Result<()> {
     with_at(at, |dir, name| {
         let call = |name: &std::ffi::CStr| {
             // SAFETY: the name is NUL-terminated and outlives the call (fchmodat2, Linux 6.6).
-            unsafe { libc::syscall(452, dir.as_raw_fd(), name.as_ptr(), mode, libc::AT_SYMLINK_NOFOLLOW) }
+            unsafe {
+                libc::syscall(452, dir.as_raw_fd(), name.as_ptr(), mode, libc::AT_SYMLINK_NOFOLLOW)
+            }
         };
         match Errno::result(name.with_nix_path(call)?) {
             // Callers never ask this of a symbolic link.

@@ -17,10 +17,10 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, SystemTime};
 
 use fuser::{
-    CopyFileRangeFlags, Errno as FuseErrno, FileAttr, FileHandle, Filesystem, FopenFlags, Generation, INodeNo,
-    InitFlags, KernelConfig, LockOwner, OpenFlags, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory,
-    ReplyDirectoryPlus, ReplyEmpty, ReplyEntry, ReplyLseek, ReplyOpen, ReplyStatfs, ReplyWrite, ReplyXattr, Request,
-    TimeOrNow, WriteFlags,
+    CopyFileRangeFlags, Errno as FuseErrno, FileAttr, FileHandle, Filesystem, FopenFlags,
+    Generation, INodeNo, InitFlags, KernelConfig, LockOwner, OpenFlags, RenameFlags, ReplyAttr,
+    ReplyCreate, ReplyData, ReplyDirectory, ReplyDirectoryPlus, ReplyEmpty, ReplyEntry, ReplyLseek,
+    ReplyOpen, ReplyStatfs, ReplyWrite, ReplyXattr, Request, TimeOrNow, WriteFlags,
 };
 use nix::fcntl::{FallocateFlags, fallocate};
 
@@ -142,7 +142,11 @@ impl Filesystem for UnionFs {
             InitFlags::FUSE_HANDLE_KILLPRIV_V2,
             InitFlags::FUSE_POSIX_ACL,
             InitFlags::FUSE_DONT_MASK,
-            if reval { InitFlags::FUSE_AUTO_INVAL_DATA } else { InitFlags::FUSE_EXPLICIT_INVAL_DATA },
+            if reval {
+                InitFlags::FUSE_AUTO_INVAL_DATA
+            } else {
+                InitFlags::FUSE_EXPLICIT_INVAL_DATA
+            },
         ];
         // A listing with attributes would replace what is remembered of a rr branch.
         if self.union().members().iter().all(|member| !member.never_changes()) {
@@ -166,8 +170,16 @@ impl Filesystem for UnionFs {
     }
 
     fn lookup(&self, _req: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
-        if name == kernel_cache::PROBE && self.shared.no_open.load(Relaxed) && parent == INodeNo::ROOT {
-            let probe = FileAttr { ino: INodeNo(kernel_cache::PROBE_INO), perm: 0o444, nlink: 1, ..absent() };
+        if name == kernel_cache::PROBE
+            && self.shared.no_open.load(Relaxed)
+            && parent == INodeNo::ROOT
+        {
+            let probe = FileAttr {
+                ino: INodeNo(kernel_cache::PROBE_INO),
+                perm: 0o444,
+                nlink: 1,
+                ..absent()
+            };
             return reply.entry_with_ttls(&LONG, &Duration::ZERO, &probe, Generation(0));
         }
         let looked = self.node(parent).and_then(|parent| {
@@ -190,7 +202,10 @@ impl Filesystem for UnionFs {
     }
 
     fn getattr(&self, _req: &Request, ino: INodeNo, _fh: Option<FileHandle>, reply: ReplyAttr) {
-        match self.node(ino).and_then(|node| Ok((self.shared.ttl_of(&node), self.union().attributes(&node)?))) {
+        match self
+            .node(ino)
+            .and_then(|node| Ok((self.shared.ttl_of(&node), self.union().attributes(&node)?)))
+        {
             Ok((ttl, stat)) => reply.attr(&ttl, &attr(ino.0, &stat)),
             Err(e) => reply.error(fail(e)),
         }
@@ -245,16 +260,40 @@ impl Filesystem for UnionFs {
         }
     }
 
-    fn mknod(&self, req: &Request, parent: INodeNo, name: &OsStr, mode: u32, umask: u32, rdev: u32, reply: ReplyEntry) {
+    fn mknod(
+        &self,
+        req: &Request,
+        parent: INodeNo,
+        name: &OsStr,
+        mode: u32,
+        umask: u32,
+        rdev: u32,
+        reply: ReplyEntry,
+    ) {
         let new = New::Node(Kind::of_mode(mode), mode & 0o7777, real_rdev(rdev));
         self.entry(reply, self.make(req, parent, name, new, umask));
     }
 
-    fn mkdir(&self, req: &Request, parent: INodeNo, name: &OsStr, mode: u32, umask: u32, reply: ReplyEntry) {
+    fn mkdir(
+        &self,
+        req: &Request,
+        parent: INodeNo,
+        name: &OsStr,
+        mode: u32,
+        umask: u32,
+        reply: ReplyEntry,
+    ) {
         self.entry(reply, self.make(req, parent, name, New::Dir(mode & 0o7777), umask));
     }
 
-    fn symlink(&self, req: &Request, parent: INodeNo, link_name: &OsStr, target: &Path, reply: ReplyEntry) {
+    fn symlink(
+        &self,
+        req: &Request,
+        parent: INodeNo,
+        link_name: &OsStr,
+        target: &Path,
+        reply: ReplyEntry,
+    ) {
         self.entry(reply, self.make(req, parent, link_name, New::Symlink(target.as_os_str()), 0));
     }
 
@@ -271,7 +310,13 @@ impl Filesystem for UnionFs {
         match self.make(req, parent, name, New::File(mode & 0o7777), umask) {
             Ok((node, stat)) => {
                 let (handle, flags) = kernel_cache::made(self.direct);
-                reply.created(&self.shared.ttl(), &attr(node.ino, &stat), Generation(0), handle, flags);
+                reply.created(
+                    &self.shared.ttl(),
+                    &attr(node.ino, &stat),
+                    Generation(0),
+                    handle,
+                    flags,
+                );
             }
             Err(e) => reply.error(fail(e)),
         }
@@ -308,7 +353,14 @@ impl Filesystem for UnionFs {
         Self::empty(reply, done);
     }
 
-    fn link(&self, _req: &Request, ino: INodeNo, newparent: INodeNo, newname: &OsStr, reply: ReplyEntry) {
+    fn link(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        newparent: INodeNo,
+        newname: &OsStr,
+        reply: ReplyEntry,
+    ) {
         let (node, parent) = match (self.node(ino), self.node(newparent)) {
             (Ok(node), Ok(parent)) => (node, parent),
             (Err(e), _) | (_, Err(e)) => return reply.error(fail(e)),
@@ -321,8 +373,13 @@ impl Filesystem for UnionFs {
         if self.shared.no_open.load(Relaxed) {
             return reply.error(FuseErrno::ENOSYS);
         }
-        let keep = if self.shared.looks_again() { FopenFlags::empty() } else { FopenFlags::FOPEN_KEEP_CACHE };
-        match self.node(ino).and_then(|node| open_and_sync::may_open(self.union(), &node, flags.0)) {
+        let keep = if self.shared.looks_again() {
+            FopenFlags::empty()
+        } else {
+            FopenFlags::FOPEN_KEEP_CACHE
+        };
+        match self.node(ino).and_then(|node| open_and_sync::may_open(self.union(), &node, flags.0))
+        {
             Ok(()) => reply.opened(FileHandle(0), FopenFlags::FOPEN_NOFLUSH | keep),
             Err(e) => reply.error(fail(e)),
         }
@@ -354,17 +411,36 @@ impl Filesystem for UnionFs {
         _lock_owner: Option<LockOwner>,
         reply: ReplyWrite,
     ) {
-        let strip = write_flags.contains(WriteFlags::FUSE_WRITE_KILL_SUIDGID).then(|| Writer::of(req));
+        let strip =
+            write_flags.contains(WriteFlags::FUSE_WRITE_KILL_SUIDGID).then(|| Writer::of(req));
         // A page that was changed through a map is written through any handle that is at hand.
-        let fh = if write_flags.contains(WriteFlags::FUSE_WRITE_CACHE) { FileHandle(0) } else { fh };
+        let fh =
+            if write_flags.contains(WriteFlags::FUSE_WRITE_CACHE) { FileHandle(0) } else { fh };
         self.write_content(ino, Write { fh, data, offset, strip }, reply);
     }
 
-    fn fsync(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, datasync: bool, reply: ReplyEmpty) {
-        Self::empty(reply, self.node(ino).and_then(|node| open_and_sync::sync(self.union(), &node, datasync)));
+    fn fsync(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        datasync: bool,
+        reply: ReplyEmpty,
+    ) {
+        Self::empty(
+            reply,
+            self.node(ino).and_then(|node| open_and_sync::sync(self.union(), &node, datasync)),
+        );
     }
 
-    fn fsyncdir(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, _datasync: bool, reply: ReplyEmpty) {
+    fn fsyncdir(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        _datasync: bool,
+        reply: ReplyEmpty,
+    ) {
         Self::empty(reply, self.node(ino).and_then(|node| open_and_sync::sync_dir(&node)));
     }
 
@@ -376,14 +452,30 @@ impl Filesystem for UnionFs {
         }
     }
 
-    fn readdir(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, offset: u64, mut reply: ReplyDirectory) {
-        match self.fill(ino, offset, |number, cookie, kind, name| reply.add(INodeNo(number), cookie, kind, name)) {
+    fn readdir(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        offset: u64,
+        mut reply: ReplyDirectory,
+    ) {
+        match self.fill(ino, offset, |number, cookie, kind, name| {
+            reply.add(INodeNo(number), cookie, kind, name)
+        }) {
             Ok(()) => reply.ok(),
             Err(e) => reply.error(fail(e)),
         }
     }
 
-    fn readdirplus(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, offset: u64, mut reply: ReplyDirectoryPlus) {
+    fn readdirplus(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        offset: u64,
+        mut reply: ReplyDirectoryPlus,
+    ) {
         match self.fill_plus(ino, offset, &mut reply) {
             Ok(()) => reply.ok(),
             Err(e) => reply.error(fail(e)),
@@ -394,7 +486,16 @@ impl Filesystem for UnionFs {
         match self.union().space() {
             Ok(s) => {
                 let bsize = u32::try_from(s.bsize).unwrap_or(4096);
-                reply.statfs(s.blocks, s.bfree, s.bavail, s.files, s.ffree, bsize, NAME_MAX as u32, bsize);
+                reply.statfs(
+                    s.blocks,
+                    s.bfree,
+                    s.bavail,
+                    s.files,
+                    s.ffree,
+                    bsize,
+                    NAME_MAX as u32,
+                    bsize,
+                );
             }
             Err(e) => reply.error(fail(e)),
         }
@@ -423,7 +524,9 @@ impl Filesystem for UnionFs {
         let names = self.node(ino).and_then(|node| self.union().xattrs(&node));
         let root = req.uid() == 0;
         let list = names.map(|names| {
-            let shown = names.iter().filter(|name| root || !name.as_encoded_bytes().starts_with(b"trusted."));
+            let shown = names
+                .iter()
+                .filter(|name| root || !name.as_encoded_bytes().starts_with(b"trusted."));
             shown.fold(Vec::new(), |mut list, name| {
                 list.extend_from_slice(std::os::unix::ffi::OsStrExt::as_bytes(name.as_os_str()));
                 list.push(0);
@@ -450,13 +553,22 @@ impl Filesystem for UnionFs {
     ) {
         let writer = Writer::unless_root(req);
         self.change(ino, reply, move |fs, node| {
-            let (file, how) = (fs.union().opened(node, true)?, FallocateFlags::from_bits_retain(mode));
+            let (file, how) =
+                (fs.union().opened(node, true)?, FallocateFlags::from_bits_retain(mode));
             fallocate(file, how, offset.cast_signed(), length.cast_signed())?;
             writer.map_or(Ok(()), |writer| fs.strip(node, writer))
         });
     }
 
-    fn lseek(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, offset: i64, whence: i32, reply: ReplyLseek) {
+    fn lseek(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        offset: i64,
+        whence: i32,
+        reply: ReplyLseek,
+    ) {
         let found = self.node(ino).and_then(|node| {
             let file = self.union().opened(&node, false)?;
             // SAFETY: numbers only.
@@ -481,7 +593,8 @@ impl Filesystem for UnionFs {
         _flags: CopyFileRangeFlags,
         reply: ReplyWrite,
     ) {
-        let range = Range { from: offset_in, to: offset_out, length: len, strip: Writer::unless_root(req) };
+        let range =
+            Range { from: offset_in, to: offset_out, length: len, strip: Writer::unless_root(req) };
         self.copy_content(ino_in, ino_out, range, reply);
     }
 }

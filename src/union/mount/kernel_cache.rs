@@ -56,7 +56,8 @@ impl Corrections {
     /// Starts the thread.
     pub fn start(kernel: Arc<Kernel>) -> Self {
         let (jobs, todo) = channel();
-        let _ = std::thread::Builder::new().name("cached".into()).spawn(move || serve(&todo, &kernel));
+        let _ =
+            std::thread::Builder::new().name("cached".into()).spawn(move || serve(&todo, &kernel));
         Self { jobs }
     }
 
@@ -76,7 +77,14 @@ impl Corrections {
     }
 
     /// Answers a write through a handle.
-    pub fn written(&self, node: &Node<RealBranch>, handle: FileHandle, offset: u64, size: usize, reply: ReplyWrite) {
+    pub fn written(
+        &self,
+        node: &Node<RealBranch>,
+        handle: FileHandle,
+        offset: u64,
+        size: usize,
+        reply: ReplyWrite,
+    ) {
         let length = size as u32;
         if handle != DIRECT || !node.paged.load(SeqCst) {
             return reply.written(length);
@@ -87,7 +95,12 @@ impl Corrections {
 
 /// To be called before content is read or written for a request: notes that the kernel will keep pages, unless the request
 /// comes from a read or write straight through. Only such a read names the owner of its locks.
-pub fn note_pages(node: &Node<RealBranch>, handle: FileHandle, direct_read: Option<LockOwner>, write: bool) {
+pub fn note_pages(
+    node: &Node<RealBranch>,
+    handle: FileHandle,
+    direct_read: Option<LockOwner>,
+    write: bool,
+) {
     let direct = handle == DIRECT && (write || direct_read.is_some());
     if !direct && !node.paged.load(Relaxed) {
         node.paged.store(true, SeqCst);

@@ -48,7 +48,8 @@ impl UnionFs {
                 return Ok(());
             }
         }
-        let listing = self.union().listing(&node, if offset <= FIRST_COOKIE { 0 } else { offset }, told)?;
+        let listing =
+            self.union().listing(&node, if offset <= FIRST_COOKIE { 0 } else { offset }, told)?;
         for item in listing.after(offset) {
             let kind = file_type(item.kind().map_or(0, Kind::bits));
             if add(item.ino, item.cookie, kind, listing.name(item)) {
@@ -59,7 +60,12 @@ impl UnionFs {
     }
 
     /// The same with the attributes of each name, which the kernel remembers with it.
-    pub(super) fn fill_plus(&self, ino: INodeNo, offset: u64, reply: &mut ReplyDirectoryPlus) -> Result<()> {
+    pub(super) fn fill_plus(
+        &self,
+        ino: INodeNo,
+        offset: u64,
+        reply: &mut ReplyDirectoryPlus,
+    ) -> Result<()> {
         let node = self.node(ino)?;
         self.shared.watch(&node, Of::Names);
         self.begin(&node, offset);
@@ -68,11 +74,14 @@ impl UnionFs {
         let up = node.name().map_or(1, |(parent, _)| parent.ino);
         for (cookie, number, name) in [(1, ino.0, "."), (2, up, "..")] {
             let dot = FileAttr { ino: INodeNo(number), kind: FileType::Directory, ..absent() };
-            if offset < cookie && reply.add(dot.ino, cookie, name, &Duration::ZERO, &dot, Generation(0)) {
+            if offset < cookie
+                && reply.add(dot.ino, cookie, name, &Duration::ZERO, &dot, Generation(0))
+            {
                 return Ok(());
             }
         }
-        let listing = self.union().listing(&node, if offset <= FIRST_COOKIE { 0 } else { offset }, told)?;
+        let listing =
+            self.union().listing(&node, if offset <= FIRST_COOKIE { 0 } else { offset }, told)?;
         let sample = offset == 0 && listing.items().len() > LARGE;
         if !sample {
             self.shared.watch(&node, Of::Children);
@@ -85,7 +94,9 @@ impl UnionFs {
                     break;
                 }
             }
-            let Ok((child, stat)) = self.union().lookup_listed(&node, &listing, item, told) else { continue };
+            let Ok((child, stat)) = self.union().lookup_listed(&node, &listing, item, told) else {
+                continue;
+            };
             if reply.add(
                 INodeNo(child.ino),
                 item.cookie,

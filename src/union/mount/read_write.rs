@@ -78,7 +78,9 @@ impl UnionFs {
         }
         let (fs, data) = (self.clone(), write.data.to_vec());
         let Write { fh, offset, strip, .. } = write;
-        std::thread::spawn(move || fs.write_now(&node, &Write { fh, data: &data, offset, strip }, reply));
+        std::thread::spawn(move || {
+            fs.write_now(&node, &Write { fh, data: &data, offset, strip }, reply)
+        });
     }
 
     fn write_now(&self, node: &Arc<Node<RealBranch>>, write: &Write<'_>, reply: ReplyWrite) {
@@ -110,11 +112,22 @@ impl UnionFs {
         });
     }
 
-    fn copied(&self, source: &Arc<Node<RealBranch>>, target: &Arc<Node<RealBranch>>, range: &Range) -> Result<u32> {
+    fn copied(
+        &self,
+        source: &Arc<Node<RealBranch>>,
+        target: &Arc<Node<RealBranch>>,
+        range: &Range,
+    ) -> Result<u32> {
         let to = self.union().opened(target, true)?;
         if let Some(writer) = range.strip {
             self.strip(target, writer)?;
         }
-        open_and_sync::copy_range(&*self.union().opened(source, false)?, range.from, &to, range.to, range.length)
+        open_and_sync::copy_range(
+            &*self.union().opened(source, false)?,
+            range.from,
+            &to,
+            range.to,
+            range.length,
+        )
     }
 }

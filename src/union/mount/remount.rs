@@ -18,18 +18,27 @@ use crate::world::event::Recipe;
 ///
 /// # Errors
 /// What is wrong with an option; `EBUSY` for a branch that is in use.
-pub fn remount(list: &str, cwd: &Path, shared: &Shared, kernel: &Kernel, target: &Path) -> Result<(), Refused> {
+pub fn remount(
+    list: &str,
+    cwd: &Path,
+    shared: &Shared,
+    kernel: &Kernel,
+    target: &Path,
+) -> Result<(), Refused> {
     let options = options::parse(list).map_err(|e| Refused::new(Errno::EINVAL, e.to_string()))?;
     let union = &shared.union;
     let open = |path: &str| open_branch(&cwd.join(path).to_string_lossy(), Some(target));
     let shape = || {
-        let branches = union.branch_infos().into_iter().map(|branch| (branch.path, branch.permission));
+        let branches =
+            union.branch_infos().into_iter().map(|branch| (branch.path, branch.permission));
         (branches.collect::<Vec<_>>(), option_words(&union.settings()))
     };
     let before = shape();
     let mut outcome = Ok(());
     for opt in &options.own {
-        if let Err(refused) = release(opt, union, kernel, &open).and_then(|()| union.apply(opt, &open, false)) {
+        if let Err(refused) =
+            release(opt, union, kernel, &open).and_then(|()| union.apply(opt, &open, false))
+        {
             outcome = Err(refused);
             break;
         }
@@ -47,12 +56,18 @@ pub fn remount(list: &str, cwd: &Path, shared: &Shared, kernel: &Kernel, target:
 
 /// How the union is mounted anew as it is after a remount with these options. For the kernel, the last list holds alone.
 pub fn recipe(list: &str, shared: &Shared, target: &Path) -> Recipe {
-    let branches =
-        shared.union.branch_infos().into_iter().map(|branch| format!("{}={}", branch.path, branch.permission));
-    let mut words =
-        vec![format!("br={}", branches.collect::<Vec<_>>().join(":")), option_words(&shared.union.settings())];
+    let branches = shared
+        .union
+        .branch_infos()
+        .into_iter()
+        .map(|branch| format!("{}={}", branch.path, branch.permission));
+    let mut words = vec![
+        format!("br={}", branches.collect::<Vec<_>>().join(":")),
+        option_words(&shared.union.settings()),
+    ];
     words.extend(options::parse(list).iter().flat_map(attach::kernel_words).map(str::to_owned));
-    let words = ["mount.aufs", "none", &target.to_string_lossy(), "-o", &words.join(",")].map(str::to_owned);
+    let words = ["mount.aufs", "none", &target.to_string_lossy(), "-o", &words.join(",")]
+        .map(str::to_owned);
     let machine = nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned();
     Recipe { machine, folder: "/".into(), words: words.into() }
 }
@@ -62,7 +77,12 @@ const PATIENCE: Duration = Duration::from_millis(500);
 
 /// Before a branch is removed: everything of it that nobody uses is thrown out of the kernel's caches, so that what stays
 /// is in use.
-fn release(opt: &Opt, union: &RealUnion, kernel: &Kernel, open: &Opener<'_, RealBranch>) -> Result<(), Refused> {
+fn release(
+    opt: &Opt,
+    union: &RealUnion,
+    kernel: &Kernel,
+    open: &Opener<'_, RealBranch>,
+) -> Result<(), Refused> {
     let Opt::Del(path) = opt else { return Ok(()) };
     let Ok(member) = union.member_at(path, open) else { return Ok(()) };
     let deadline = Instant::now() + PATIENCE;
@@ -74,7 +94,8 @@ fn release(opt: &Opt, union: &RealUnion, kernel: &Kernel, open: &Opener<'_, Real
 }
 
 fn throw_out(union: &RealUnion, member: &Member<RealBranch>, kernel: &Kernel) {
-    let (dirs, files): (Vec<_>, Vec<_>) = union.users(member).into_iter().partition(|n| n.kind == Kind::Dir);
+    let (dirs, files): (Vec<_>, Vec<_>) =
+        union.users(member).into_iter().partition(|n| n.kind == Kind::Dir);
     for node in files.iter().chain(&dirs) {
         let names = node.state.read().names.clone();
         names.iter().for_each(|(parent, name)| kernel.throw_out(parent.ino, name));

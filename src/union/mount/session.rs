@@ -91,9 +91,10 @@ pub fn mount(request: Request) -> Result<(), Refused> {
                     kernel_cache::learn(&target);
                     Ok(())
                 }
-                Some((errno, why)) => {
-                    Err(Refused::new(Errno::from_raw(errno.parse().unwrap_or(libc::EIO)), why.trim_end()))
-                }
+                Some((errno, why)) => Err(Refused::new(
+                    Errno::from_raw(errno.parse().unwrap_or(libc::EIO)),
+                    why.trim_end(),
+                )),
                 None => Err(Refused::new(Errno::EIO, "the mount process ended before it answered")),
             }
         }
@@ -102,7 +103,9 @@ pub fn mount(request: Request) -> Result<(), Refused> {
 
 /// The directory that a path names, absolute and without links.
 pub fn absolute(path: &Path) -> Result<PathBuf, Refused> {
-    let full = path.canonicalize().map_err(|e| Refused::of(&e, format!("mount point {}: {e}", path.display())))?;
+    let full = path
+        .canonicalize()
+        .map_err(|e| Refused::of(&e, format!("mount point {}: {e}", path.display())))?;
     if full.is_dir() {
         Ok(full)
     } else {
@@ -144,13 +147,15 @@ fn prepare(request: Request, target: &Path) -> Result<Ready, Refused> {
     let (known, closer) = (Later::default(), idle_close::Closer::default());
     let reporter = connect(&at, known.clone());
     let start = Instant::now();
-    let around = Around { start, reporter: reporter.clone(), closer: closer.clone(), shared: known.clone() };
+    let around =
+        Around { start, reporter: reporter.clone(), closer: closer.clone(), shared: known.clone() };
     let union: Union<RealBranch> = Union::new(&at, Box::new(around));
     union.mount(&request.options.own, &|path| open_branch(path, Some(target)))?;
     let watcher = watch::Watcher::start(&union);
     let shared = Arc::new(Shared {
         no_open: AtomicBool::new(opens_can_stay_in_kernel(&union)),
-        no_opendir: union.settings().udba != Udba::Reval && (watcher.is_some() || union.settings().udba == Udba::None),
+        no_opendir: union.settings().udba != Udba::Reval
+            && (watcher.is_some() || union.settings().udba == Udba::None),
         union,
         ttl: AtomicU64::new(0),
         watcher,
@@ -159,13 +164,21 @@ fn prepare(request: Request, target: &Path) -> Result<Ready, Refused> {
     let _ = known.set(Arc::downgrade(&shared));
     shared.set_ttl();
     let no_device = |e: std::io::Error| {
-        Refused::of(&e, format!("/dev/fuse: {e} (load the fuse module; `terrarium doctor` says more)"))
+        Refused::of(
+            &e,
+            format!("/dev/fuse: {e} (load the fuse module; `terrarium doctor` says more)"),
+        )
     };
     let kernel = Arc::new(Kernel::open().map_err(no_device)?);
     let device = kernel.device().map_err(no_device)?;
     mount_fuse(&request.source, &request.options, target, &kernel)?;
     let config = session_config();
-    let session = fuser::Session::from_fd(UnionFs::new(&shared, &kernel), device, fuser::SessionACL::All, config);
+    let session = fuser::Session::from_fd(
+        UnionFs::new(&shared, &kernel),
+        device,
+        fuser::SessionACL::All,
+        config,
+    );
     let session = session.map_err(|e| {
         let _ = umount2(target, MntFlags::MNT_DETACH);
         Refused::of(&e, format!("the kernel does not speak our FUSE: {e}"))
@@ -209,7 +222,8 @@ type Later = Arc<OnceLock<Weak<Shared>>>;
 /// Connects to the keeper if there is one; questions are answered once the union is there.
 fn connect(at: &str, shared: Later) -> Reporter {
     let name = format!("mount:{at}");
-    let introduction = Introduction { name: name.clone(), role: "mount".to_owned(), ..Introduction::default() };
+    let introduction =
+        Introduction { name: name.clone(), role: "mount".to_owned(), ..Introduction::default() };
     let connected = Reporter::connect(&wire::socket_path(), introduction, move |question| {
         let result = match shared.get().and_then(Weak::upgrade) {
             Some(shared) => status::answer(&shared.union, &question.ask),

@@ -33,6 +33,9 @@ pub fn settle() {
 
 /// Its branches with their permissions, topmost first, and the options that are not the defaults.
 pub fn listing(union: &RealUnion) -> Value {
-    let branches = union.branch_infos().into_iter().map(|branch| format!("{}={}", branch.path, branch.permission));
+    let branches = union
+        .branch_infos()
+        .into_iter()
+        .map(|branch| format!("{}={}", branch.path, branch.permission));
     json!({"at": union.at, "branches": branches.collect::<Vec<_>>(), "options": option_words(&union.settings())})
 }

@@ -33,7 +33,8 @@ pub const REST: Duration = Duration::from_millis(2);
 pub const WARY: Duration = Duration::from_secs(10);
 
 /// Events after which the listing of a directory is another.
-pub(super) const NAMES: u64 = libc::FAN_CREATE | libc::FAN_DELETE | libc::FAN_MOVED_FROM | libc::FAN_MOVED_TO;
+pub(super) const NAMES: u64 =
+    libc::FAN_CREATE | libc::FAN_DELETE | libc::FAN_MOVED_FROM | libc::FAN_MOVED_TO;
 /// Events after which contents or attributes are others.
 const CHANGES: u64 = libc::FAN_MODIFY | libc::FAN_ATTRIB;
 
@@ -164,7 +165,10 @@ impl Watcher {
             return true;
         }
         CString::new(name.as_bytes()).is_ok_and(|name| {
-            place.dir.fd().is_ok_and(|dir| self.add(&dir, &name, libc::FAN_MARK_DONT_FOLLOW, CHANGES).is_ok())
+            place
+                .dir
+                .fd()
+                .is_ok_and(|dir| self.add(&dir, &name, libc::FAN_MARK_DONT_FOLLOW, CHANGES).is_ok())
         })
     }
 
@@ -174,14 +178,29 @@ impl Watcher {
         if union.members().iter().any(|member| member.never_changes()) {
             // SAFETY: a plain call. What was not noticed meanwhile is looked up anew after a remount.
             unsafe {
-                libc::fanotify_mark(self.0.group.as_raw_fd(), libc::FAN_MARK_FLUSH, 0, libc::AT_FDCWD, std::ptr::null())
+                libc::fanotify_mark(
+                    self.0.group.as_raw_fd(),
+                    libc::FAN_MARK_FLUSH,
+                    0,
+                    libc::AT_FDCWD,
+                    std::ptr::null(),
+                )
             };
             union.nodes().iter().for_each(|node| node.watched.store(0, Relaxed));
         }
-        union.nodes().iter().filter(|n| n.kind == Kind::Dir).for_each(|n| self.watch(n, Of::Children));
+        union
+            .nodes()
+            .iter()
+            .filter(|n| n.kind == Kind::Dir)
+            .for_each(|n| self.watch(n, Of::Children));
     }
 
-    fn mark(&self, node: &Arc<Node<RealBranch>>, place: &BranchDir<RealBranch>, of: Of) -> Result<(), Errno> {
+    fn mark(
+        &self,
+        node: &Arc<Node<RealBranch>>,
+        place: &BranchDir<RealBranch>,
+        of: Of,
+    ) -> Result<(), Errno> {
         let handle = self.handle(place)?;
         self.0.dirs.lock().insert(handle, Arc::downgrade(node));
         self.add(&*place.dir.fd()?, c".", libc::FAN_MARK_ONLYDIR, of.mask())
@@ -191,7 +210,15 @@ impl Watcher {
         let add = |flags: u32| {
             let (group, dir) = (self.0.group.as_raw_fd(), dir.as_raw_fd());
             // SAFETY: a path relative to a held directory; both outlive the call.
-            match unsafe { libc::fanotify_mark(group, libc::FAN_MARK_ADD | how | flags, mask, dir, name.as_ptr()) } {
+            match unsafe {
+                libc::fanotify_mark(
+                    group,
+                    libc::FAN_MARK_ADD | how | flags,
+                    mask,
+                    dir,
+                    name.as_ptr(),
+                )
+            } {
                 0 => Ok(()),
                 _ => Err(Errno::last()),
             }
@@ -242,8 +269,15 @@ fn file_handle(dir: i32) -> Result<Vec<u8>, Errno> {
     let mut mount = 0;
     for flags in [libc::AT_EMPTY_PATH | AT_HANDLE_FID, libc::AT_EMPTY_PATH] {
         // SAFETY: the buffer is a `file_handle` with room for the 128 bytes that it claims.
-        let got =
-            unsafe { libc::name_to_handle_at(dir, c"".as_ptr(), buffer.as_mut_ptr().cast(), &raw mut mount, flags) };
+        let got = unsafe {
+            libc::name_to_handle_at(
+                dir,
+                c"".as_ptr(),
+                buffer.as_mut_ptr().cast(),
+                &raw mut mount,
+                flags,
+            )
+        };
         if got == 0 {
             let length = 8 + buffer[0] as usize;
             let bytes = buffer.iter().flat_map(|word| word.to_ne_bytes());

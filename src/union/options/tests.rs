@@ -5,7 +5,10 @@ fn own(list: &str) -> Vec<Opt> {
 }
 
 fn spec(path: &str, permission: Option<&str>) -> BranchSpec {
-    BranchSpec { path: path.into(), permission: permission.map(|p| super::permission(p, &mut vec![])) }
+    BranchSpec {
+        path: path.into(),
+        permission: permission.map(|p| super::permission(p, &mut vec![])),
+    }
 }
 
 #[test]
@@ -35,7 +38,11 @@ fn unknown_permissions_and_attributes_warn_and_go_on() {
     assert_eq!(read("ro+wh"), ("ro+wh".into(), 0));
     assert_eq!(read("wr"), ("ro".into(), 1));
     assert_eq!(read("rw+wh"), ("rw".into(), 1), "wh means nothing on rw");
-    assert_eq!(read("ro+coo_reg+wh"), ("ro+wh".into(), 1), "what AUFS alone has is dropped by itself");
+    assert_eq!(
+        read("ro+coo_reg+wh"),
+        ("ro+wh".into(), 1),
+        "what AUFS alone has is dropped by itself"
+    );
 }
 
 #[test]
@@ -58,7 +65,9 @@ fn policies() {
 
 #[test]
 fn flags_of_any_mount_and_what_a_remount_repeats_are_passed_on() {
-    let options = parse("rw,relatime,user_id=0,group_id=0,default_permissions,allow_other,remount,append:/c").unwrap();
+    let options =
+        parse("rw,relatime,user_id=0,group_id=0,default_permissions,allow_other,remount,append:/c")
+            .unwrap();
     assert!(options.has("remount") && options.has("relatime"));
     assert_eq!(options.own, [Opt::ReadOnly(false), Opt::Append(spec("/c", None))]);
     assert_eq!(own("xino=/dev/shm/aufs.xino,dio,dirperm1,cpup=tdp"), []);

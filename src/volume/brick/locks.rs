@@ -112,7 +112,11 @@ mod tests {
     }
 
     fn entry(name: Option<&'static str>) -> Lock {
-        Lock { domain: Domain::Entry, gfid: Gfid::ROOT, name: name.map(|n| Bytes::from_static(n.as_bytes())) }
+        Lock {
+            domain: Domain::Entry,
+            gfid: Gfid::ROOT,
+            name: name.map(|n| Bytes::from_static(n.as_bytes())),
+        }
     }
 
     /// One holder; the next one waits, and the lock passes on in order of arrival.

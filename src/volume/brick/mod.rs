@@ -110,9 +110,12 @@ impl Brick {
             }
         }
         if work.id > 0 {
-            let outbox = self.state.lock().sessions.get(&work.session).map(|client| client.outbox.clone());
+            let outbox =
+                self.state.lock().sessions.get(&work.session).map(|client| client.outbox.clone());
             let answer = ToClient::Answer { id: work.id, results: work.done };
-            outbox.into_iter().for_each(|outbox| outbox.send(&answer, read.as_deref().unwrap_or_default()));
+            outbox
+                .into_iter()
+                .for_each(|outbox| outbox.send(&answer, read.as_deref().unwrap_or_default()));
         }
         freed
     }
@@ -130,7 +133,13 @@ impl Brick {
         None
     }
 
-    fn fop(&self, session: Session, fop: Fop, payload: &Bytes, read: &mut Option<Vec<u8>>) -> nix::Result<Reply> {
+    fn fop(
+        &self,
+        session: Session,
+        fop: Fop,
+        payload: &Bytes,
+        read: &mut Option<Vec<u8>>,
+    ) -> nix::Result<Reply> {
         let store = &self.store;
         let inode = |inode: Inode| Reply::Inode(Box::new(inode));
         let changed = |iatt: nix::Result<Iatt>| iatt.map(Reply::Changed);
@@ -139,7 +148,9 @@ impl Brick {
             Fop::Ping | Fop::Lock { .. } | Fop::Unlock { .. } => Ok(Reply::Done),
             Fop::Lookup { parent, name, fresh } => store.lookup(parent, &name, fresh).map(inode),
             Fop::Stat { gfid } => store.stat(gfid).map(inode),
-            Fop::Readdir { gfid, after, plus } => store.readdir(gfid, after, plus).map(Reply::Entries),
+            Fop::Readdir { gfid, after, plus } => {
+                store.readdir(gfid, after, plus).map(Reply::Entries)
+            }
             Fop::Readlink { gfid } => store.readlink(gfid).map(Reply::Bytes),
             Fop::Read { gfid, offset, size } => {
                 let data = store.read(gfid, offset, size)?;
@@ -150,10 +161,14 @@ impl Brick {
             Fop::Write { gfid, offset, time } => changed(store.write(gfid, offset, payload, time)),
             Fop::Truncate { gfid, size, time } => changed(store.truncate(gfid, size, time)),
             Fop::Setattr { gfid, change } => changed(store.setattr(gfid, &change)),
-            Fop::Setxattr { gfid, key, value, flags } => changed(store.setxattr(gfid, &key, &value, flags)),
+            Fop::Setxattr { gfid, key, value, flags } => {
+                changed(store.setxattr(gfid, &key, &value, flags))
+            }
             Fop::Removexattr { gfid, key } => changed(store.removexattr(gfid, &key)),
             Fop::Make { parent, name, node } => store.make(parent, &name, &node).map(inode),
-            Fop::Link { gfid, parent, name, time } => store.link(gfid, parent, &name, time).map(inode),
+            Fop::Link { gfid, parent, name, time } => {
+                store.link(gfid, parent, &name, time).map(inode)
+            }
             Fop::Unlink { parent, name, keep, time } => {
                 let kept = keep || self.has_others(session);
                 let (gone, iatt) = store.unlink(parent, &name, kept, time)?;
@@ -202,10 +217,13 @@ impl Brick {
         };
         Some(match fop {
             Fop::Xattrop(op) => {
-                let keys: Vec<String> = op.add.iter().map(|(key, _)| key.replacen("user.", "trusted.", 1)).collect();
+                let keys: Vec<String> =
+                    op.add.iter().map(|(key, _)| key.replacen("user.", "trusted.", 1)).collect();
                 format!("setxattr({}, {})", file(&op.gfid), keys.join(" "))
             }
-            Fop::Write { gfid, offset, .. } => format!("pwrite({}, {payload} bytes, at {offset})", file(gfid)),
+            Fop::Write { gfid, offset, .. } => {
+                format!("pwrite({}, {payload} bytes, at {offset})", file(gfid))
+            }
             Fop::Truncate { gfid, size, .. } => format!("ftruncate({}, {size})", file(gfid)),
             Fop::Make { parent, name, node } => {
                 let (path, gfid) = (inside(parent, name), node.gfid);
@@ -214,7 +232,9 @@ impl Brick {
                     _ => format!("creat({path}); link(.glusterfs/…/{gfid})"),
                 }
             }
-            Fop::Unlink { parent, name, .. } => format!("unlink({}); unlink(.glusterfs/…)", inside(parent, name)),
+            Fop::Unlink { parent, name, .. } => {
+                format!("unlink({}); unlink(.glusterfs/…)", inside(parent, name))
+            }
             Fop::Fsync { gfid, .. } => format!("fsync({})", file(gfid)),
             _ => return None,
         })

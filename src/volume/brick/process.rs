@@ -31,13 +31,16 @@ pub fn run((machine, path, port): (&str, &Path, u16), definition: &Path) -> io::
     umask(Mode::empty());
     let _ = setrlimit(Resource::RLIMIT_NOFILE, FILES, FILES);
     let store = Store::open(path, Gfid(*volume.id.as_bytes()))?;
-    let (name, address) = (format!("{machine}:{}", path.display()), SocketAddr::new(resolve(machine)?, port));
+    let (name, address) =
+        (format!("{machine}:{}", path.display()), SocketAddr::new(resolve(machine)?, port));
     let listener = TcpListener::bind(address)
         .map_err(|e| io::Error::new(e.kind(), format!("{name}: listen at {address}: {e}")))?;
     let server = Server::new(Arc::new(Brick::new(store)))?;
     let (role, machine) = ("brick".into(), machine.into());
-    let introduction = Introduction { name: name.clone(), role, machine, listen: Some(address), also: vec![] };
-    let reporter = Reporter::connect(&socket_path(), introduction, |q| q.answer(Ok(serde_json::Value::Null)));
+    let introduction =
+        Introduction { name: name.clone(), role, machine, listen: Some(address), also: vec![] };
+    let reporter =
+        Reporter::connect(&socket_path(), introduction, |q| q.answer(Ok(serde_json::Value::Null)));
     server.report_to(reporter.unwrap_or_else(|_| Reporter::silent(&name)), &volume.name);
     watch(server.clone())?;
     server.listen(&listener)

@@ -43,7 +43,9 @@ struct Connection {
 impl Server {
     pub fn new(brick: Arc<Brick>) -> io::Result<Arc<Self>> {
         let (pushes, waiting) = channel::<Push>();
-        let push = move || waiting.iter().for_each(|(connection, message)| connection.write(&message, &[]));
+        let push = move || {
+            waiting.iter().for_each(|(connection, message)| connection.write(&message, &[]))
+        };
         std::thread::Builder::new().name("push".into()).spawn(push)?;
         Ok(Arc::new(Self { brick, pushes, told: OnceLock::new() }))
     }
@@ -53,7 +55,14 @@ impl Server {
         loop {
             let stream = match listener.accept() {
                 Ok((stream, _)) => stream,
-                Err(e) if matches!(e.raw_os_error(), Some(libc::EINTR | libc::ECONNABORTED | libc::EMFILE)) => continue,
+                Err(e)
+                    if matches!(
+                        e.raw_os_error(),
+                        Some(libc::EINTR | libc::ECONNABORTED | libc::EMFILE)
+                    ) =>
+                {
+                    continue;
+                }
                 Err(e) => return Err(e),
             };
             let server = self.clone();
@@ -72,8 +81,12 @@ impl Server {
         // Links know both by the names that the client dialled with.
         let sender = Sender::new(&dial.to, &dial.from);
         let pushes = self.pushes.clone();
-        let connection =
-            Arc::new_cyclic(|this| Connection { stream: Mutex::new(stream), sender, pushes, this: this.clone() });
+        let connection = Arc::new_cyclic(|this| Connection {
+            stream: Mutex::new(stream),
+            sender,
+            pushes,
+            this: this.clone(),
+        });
         let session = self.brick.connect(connection.clone());
         let outcome = self.converse(session, &mut reader);
         if let Some(client) = self.brick.disconnect(session) {
@@ -91,7 +104,8 @@ impl Server {
             if request.fops.iter().any(|f| matches!(f, Fop::Fsync { .. })) {
                 // It takes long, and what comes after it need not wait.
                 let brick = self.brick.clone();
-                std::thread::Builder::new().spawn(move || brick.handle(session, request, payload))?;
+                std::thread::Builder::new()
+                    .spawn(move || brick.handle(session, request, payload))?;
             } else {
                 self.brick.handle(session, request, payload);
             }
@@ -105,15 +119,21 @@ impl Server {
 
     /// For those who watch: a request came in, and what it means for the disk.
     fn tell(&self, id: &str, request: &Request, payload: usize) {
-        let (Some(number), Some((reporter, volume))) = (trace::request(id), self.told.get()) else { return };
+        let (Some(number), Some((reporter, volume))) = (trace::request(id), self.told.get()) else {
+            return;
+        };
         let say = |layer: &str, note: &str, (key, value): (&str, String)| {
             let (volume, layer, note) = (volume.clone(), layer.to_owned(), note.to_owned());
             let args = [(key.to_owned(), value)].into();
-            reporter.report(None, What::Volume(VolumeEvent::Step { volume, request: number, layer, note, args }));
+            reporter.report(
+                None,
+                What::Volume(VolumeEvent::Step { volume, request: number, layer, note, args }),
+            );
         };
         let names: Vec<&str> = request.fops.iter().map(Fop::name).collect();
         say("server", "way-arrives", ("fops", names.join("+")));
-        let calls: Vec<String> = request.fops.iter().filter_map(|fop| self.brick.in_calls(fop, payload)).collect();
+        let calls: Vec<String> =
+            request.fops.iter().filter_map(|fop| self.brick.in_calls(fop, payload)).collect();
         if !calls.is_empty() {
             say("posix", "way-disk", ("calls", calls.join("; ")));
         }

@@ -41,7 +41,9 @@ impl Brick {
             client.hello = Some(hello);
         }
         state.tell_who_may_cache(self.store.blaming() > 0, Some(session));
-        Ok(Reply::Welcome { may_cache: state.sessions.get(&session).is_some_and(|client| client.may_cache) })
+        Ok(Reply::Welcome {
+            may_cache: state.sessions.get(&session).is_some_and(|client| client.may_cache),
+        })
     }
 
     /// A client is gone: what others wait for is free. Gives who it was.
@@ -128,22 +130,28 @@ impl Client {
 
     /// Whether it changes files of its own accord, or has them open. (Healers make copies equal.)
     fn uses_files(&self) -> bool {
-        self.hello.as_ref().is_some_and(|hello| matches!(hello.process.as_str(), "fuse" | "rebalance"))
+        self.hello
+            .as_ref()
+            .is_some_and(|hello| matches!(hello.process.as_str(), "fuse" | "rebalance"))
     }
 }
 
 impl State {
     fn others(&self, session: Session) -> impl Iterator<Item = &Client> {
         let own = self.sessions.get(&session).and_then(Client::id);
-        let is_mount = |client: &&Client| client.hello.as_ref().is_some_and(|hello| hello.process == "fuse");
+        let is_mount =
+            |client: &&Client| client.hello.as_ref().is_some_and(|hello| hello.process == "fuse");
         self.sessions.values().filter(is_mount).filter(move |client| client.id() != own)
     }
 
     /// Tells everybody for whom it changed, but for one who hears it otherwise.
     fn tell_who_may_cache(&mut self, blaming: bool, but: Option<Session>) {
-        let users: HashSet<Gfid> = self.sessions.values().filter(|c| c.uses_files()).filter_map(Client::id).collect();
+        let users: HashSet<Gfid> =
+            self.sessions.values().filter(|c| c.uses_files()).filter_map(Client::id).collect();
         // Who has not said who it is hears it with its welcome.
-        for (session, client) in self.sessions.iter_mut().filter(|(_, client)| client.hello.is_some()) {
+        for (session, client) in
+            self.sessions.iter_mut().filter(|(_, client)| client.hello.is_some())
+        {
             let now = !blaming && users.iter().all(|user| Some(*user) == client.id());
             if std::mem::replace(&mut client.may_cache, now) != now && Some(*session) != but {
                 client.outbox.send(&ToClient::MayCache(now), &[]);

@@ -112,7 +112,12 @@ pub struct Connection {
 
 impl Connection {
     /// Connects as soon as it can be, and again whenever it is lost. `number` goes with every [`Word`].
-    pub fn start(number: usize, target: Target, locate: Locate, words: Queue<(usize, Word)>) -> io::Result<Arc<Self>> {
+    pub fn start(
+        number: usize,
+        target: Target,
+        locate: Locate,
+        words: Queue<(usize, Word)>,
+    ) -> io::Result<Arc<Self>> {
         let connection = Arc::new(Self {
             number,
             sender: Sender::new(&target.from, &target.to),
@@ -134,7 +139,9 @@ impl Connection {
             relinked: Condvar::new(),
         });
         let own = connection.clone();
-        std::thread::Builder::new().name(format!("brick-{number}")).spawn(move || own.run(&locate))?;
+        std::thread::Builder::new()
+            .name(format!("brick-{number}"))
+            .spawn(move || own.run(&locate))?;
         Ok(connection)
     }
 
@@ -211,7 +218,8 @@ impl Connection {
     fn converse(&self, stream: TcpStream) -> io::Result<()> {
         stream.set_nodelay(true)?;
         // Who writes to a brick that is stopped may hold what others wait for.
-        stream.set_write_timeout(Some(Duration::from_millis(self.patience.load(Relaxed).max(1))))?;
+        stream
+            .set_write_timeout(Some(Duration::from_millis(self.patience.load(Relaxed).max(1))))?;
         let mut writer = stream.try_clone()?;
         *self.handle.lock() = Some(stream.try_clone()?);
         let Target { from, to, hello, .. } = &self.target;
@@ -223,7 +231,9 @@ impl Connection {
         let mut inbox = BufReader::with_capacity(1 << 17, stream);
         let answer: Envelope = read_frame(&mut inbox)?;
         let (answer, _): (ToClient, Bytes) = frame::open(&answer.body)?;
-        let ToClient::Answer { results, .. } = answer else { return Err(io::ErrorKind::InvalidData.into()) };
+        let ToClient::Answer { results, .. } = answer else {
+            return Err(io::ErrorKind::InvalidData.into());
+        };
         let Some(Ok(Reply::Welcome { may_cache })) = results.first() else {
             return Err(io::ErrorKind::PermissionDenied.into());
         };
@@ -300,7 +310,13 @@ impl Connection {
     }
 
     /// Sends fops; the answer goes to its place in `gather`. `epoch`: the connection that is meant; 0: any.
-    pub fn send(&self, epoch: u64, fops: Vec<Fop>, payload: &[u8], (gather, place): (&Arc<Gather>, usize)) {
+    pub fn send(
+        &self,
+        epoch: u64,
+        fops: Vec<Fop>,
+        payload: &[u8],
+        (gather, place): (&Arc<Gather>, usize),
+    ) {
         let id = self.next.fetch_add(1, Relaxed);
         match self.write(id, epoch, fops, payload, Some((gather, place))) {
             Ok(true) => return,
@@ -344,7 +360,9 @@ impl Connection {
         if epoch == 0 && gather.is_some() {
             self.relinked.wait_while(&mut link, |_| self.rerouting.load(Relaxed));
         }
-        let Some(link) = link.as_mut().filter(|l| epoch == 0 || l.epoch == epoch) else { return Ok(false) };
+        let Some(link) = link.as_mut().filter(|l| epoch == 0 || l.epoch == epoch) else {
+            return Ok(false);
+        };
         if let Some((gather, place)) = gather {
             self.pending.lock().insert(id, (gather.clone(), place));
         }
@@ -353,8 +371,14 @@ impl Connection {
             self.may_cache.store(false, Relaxed);
         }
         // A compound is known by what it is about: its last change, else its first fop.
-        let kind = fops.iter().rev().find(|f| f.kind().is_some()).or(fops.first()).map_or("NULL", Fop::name);
-        let note = if self.detail.load(Relaxed) { note(&fops, payload.len()) } else { <_>::default() };
+        let kind = fops
+            .iter()
+            .rev()
+            .find(|f| f.kind().is_some())
+            .or(fops.first())
+            .map_or("NULL", Fop::name);
+        let note =
+            if self.detail.load(Relaxed) { note(&fops, payload.len()) } else { <_>::default() };
         let request = Request { id, fops };
         self.sender.send(&mut link.stream, kind, note, &request, payload)?;
         Ok(true)
@@ -382,7 +406,10 @@ impl Connection {
 fn note(fops: &[Fop], payload: usize) -> (String, String) {
     let names: Vec<&str> = fops.iter().map(Fop::name).collect();
     let bytes = if payload > 0 { format!(" {payload} bytes") } else { String::new() };
-    (trace::id().unwrap_or_else(|| format!("call#{}", Gfid::random())), format!("{}{bytes}", names.join("+")))
+    (
+        trace::id().unwrap_or_else(|| format!("call#{}", Gfid::random())),
+        format!("{}{bytes}", names.join("+")),
+    )
 }
 
 /// The connections to a set's bricks, in their order.

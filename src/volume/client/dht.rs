@@ -124,7 +124,9 @@ impl Files {
             return set.stat(gfid);
         }
         let place = self.known().places.get(&gfid).copied();
-        if let Some(found) = place.and_then(|i| graph.sets[i].stat(gfid).ok()).filter(|f| f.linkto.is_none()) {
+        if let Some(found) =
+            place.and_then(|i| graph.sets[i].stat(gfid).ok()).filter(|f| f.linkto.is_none())
+        {
             return Ok(found);
         }
         let (place, found) = self.search(&graph, gfid)?;

@@ -51,7 +51,13 @@ impl Waiting {
 }
 
 fn connect(volume: &Volume, source: &Source, machine: &str) -> io::Result<Arc<Session>> {
-    let session = processes::start(volume.clone(), source, machine, ("glfsheal", "glfsheal", "glfsheal"), |_, _| {})?;
+    let session = processes::start(
+        volume.clone(),
+        source,
+        machine,
+        ("glfsheal", "glfsheal", "glfsheal"),
+        |_, _| {},
+    )?;
     session.wait_ready(PATIENCE);
     Ok(session)
 }
@@ -127,14 +133,20 @@ pub fn resolve(
     path: &str,
     how: &Resolution,
 ) -> Result<String, String> {
-    let session = connect(volume, source, machine).map_err(|e| format!("Healing {path} failed: {e}."))?;
+    let session =
+        connect(volume, source, machine).map_err(|e| format!("Healing {path} failed: {e}."))?;
     let outcome = resolve_in(&session, volume, path, how);
     session.reporter.flush(PATIENCE);
     session.end();
     outcome
 }
 
-fn resolve_in(session: &Session, volume: &Volume, path: &str, how: &Resolution) -> Result<String, String> {
+fn resolve_in(
+    session: &Session,
+    volume: &Volume,
+    path: &str,
+    how: &Resolution,
+) -> Result<String, String> {
     let lookup = |e: i32| format!("Lookup failed on {path}:{}.", Errno::from_raw(e).desc());
     let failed = |e: i32| format!("Healing {path} failed: {}.", Errno::from_raw(e).desc());
     let undecided = || match how {
@@ -160,7 +172,8 @@ fn resolve_in(session: &Session, volume: &Volume, path: &str, how: &Resolution) 
         return Err(format!("Healing {path} failed: File not in split-brain."));
     }
     // The first kind that is healed makes the times equal.
-    let source = chosen(&copies, blames.present(), choice).map(Choice::Source).ok_or_else(undecided)?;
+    let source =
+        chosen(&copies, blames.present(), choice).map(Choice::Source).ok_or_else(undecided)?;
     let healed = patiently(|| heal::inode(&set, gfid, Some(source))).map_err(failed)?;
     healed.tell(session, &set, gfid);
     Ok(format!("Healed {path}."))
@@ -174,7 +187,9 @@ fn patiently<T>(heal: impl Fn() -> Result<T, i32>) -> Result<T, i32> {
     let deadline = Instant::now() + WAIT;
     loop {
         match heal() {
-            Err(libc::EAGAIN) if Instant::now() < deadline => std::thread::sleep(Duration::from_millis(20)),
+            Err(libc::EAGAIN) if Instant::now() < deadline => {
+                std::thread::sleep(Duration::from_millis(20))
+            }
             healed => return healed,
         }
     }
@@ -185,9 +200,13 @@ fn choice(volume: &Volume, set: &Set, how: &Resolution) -> Result<Choice, String
         Resolution::Bigger => Choice::Bigger,
         Resolution::Newest => Choice::Newest,
         Resolution::Brick(name) => {
-            let slot = volume.bricks.iter().position(|b| b.name() == *name).map(|n| volume.client_name(n));
+            let slot =
+                volume.bricks.iter().position(|b| b.name() == *name).map(|n| volume.client_name(n));
             let place = slot.and_then(|slot| set.shape.slots.iter().position(|s| *s == slot));
-            Choice::Source(place.ok_or_else(|| format!("\"{name}\"- No such brick available in the volume."))?)
+            Choice::Source(
+                place
+                    .ok_or_else(|| format!("\"{name}\"- No such brick available in the volume."))?,
+            )
         }
     })
 }
@@ -197,8 +216,11 @@ fn walk(session: &Session, path: &str) -> Result<(Arc<Set>, Gfid), i32> {
     let graph = session.files.graph();
     let mut at = (graph.sets.first().cloned().ok_or(libc::ENOTCONN)?, Gfid::ROOT);
     for name in path.split('/').filter(|n| !n.is_empty()) {
-        let fop =
-            Fop::Lookup { parent: at.1, name: bytes::Bytes::copy_from_slice(name.as_bytes()), fresh: Gfid::random() };
+        let fop = Fop::Lookup {
+            parent: at.1,
+            name: bytes::Bytes::copy_from_slice(name.as_bytes()),
+            fresh: Gfid::random(),
+        };
         let found = graph.sets.iter().find_map(|set| {
             let copies = set.ask_inode(set.wire.up(), &fop);
             let copy = copies.into_iter().flatten().find(|c| c.linkto.is_none())?;

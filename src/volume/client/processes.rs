@@ -16,7 +16,11 @@ use crate::world::reporter::{Introduction, Question};
 use crate::world::wire::{AS_IT_WAS, Ask, socket_path};
 
 /// A volume, and the line to the manager that told it.
-pub(super) fn obtain(source: &Source, machine: &str, volume_id: &str) -> io::Result<(Vec<Volume>, Option<Manager>)> {
+pub(super) fn obtain(
+    source: &Source,
+    machine: &str,
+    volume_id: &str,
+) -> io::Result<(Vec<Volume>, Option<Manager>)> {
     match source {
         Source::File(path) => Ok((vec![volfile_server::read_file(path)?], None)),
         Source::Managers(servers) => {
@@ -46,7 +50,8 @@ pub fn mount(
         Err(why) => (vec![as_it_was(volume_id).ok_or(why)?], None),
         obtained => obtained?,
     };
-    let volume = volumes.into_iter().next().ok_or_else(|| io::Error::other("there is no such volume"))?;
+    let volume =
+        volumes.into_iter().next().ok_or_else(|| io::Error::other("there is no such volume"))?;
     let point = std::fs::canonicalize(point)?;
     let server = match source {
         Source::Managers(servers) => servers.first().cloned().unwrap_or_default(),
@@ -77,11 +82,18 @@ pub(super) fn start(
 ) -> io::Result<Arc<Session>> {
     // The manager that it asked first may be dead when it is begun anew.
     let also = match source {
-        Source::Managers(_) => volume.bricks.iter().map(|brick| format!("--volfile-server={}", brick.host)).collect(),
+        Source::Managers(_) => {
+            volume.bricks.iter().map(|brick| format!("--volfile-server={}", brick.host)).collect()
+        }
         Source::File(_) => vec![],
     };
-    let introduction =
-        Introduction { name: name.into(), role: role.into(), machine: machine.into(), also, ..Introduction::default() };
+    let introduction = Introduction {
+        name: name.into(),
+        role: role.into(),
+        machine: machine.into(),
+        also,
+        ..Introduction::default()
+    };
     let shared: Arc<OnceLock<Weak<Session>>> = Arc::default();
     let asked = shared.clone();
     let answering = move |question: Question| {
@@ -90,10 +102,14 @@ pub(super) fn start(
         let answer = answer(session.as_deref(), &question.ask);
         question.answer(answer);
     };
-    let reporter =
-        Reporter::connect(&socket_path(), introduction, answering).unwrap_or_else(|_| Reporter::silent(name));
-    let options =
-        Options { source: source.clone(), process: process.into(), machine: machine.into(), name: name.into() };
+    let reporter = Reporter::connect(&socket_path(), introduction, answering)
+        .unwrap_or_else(|_| Reporter::silent(name));
+    let options = Options {
+        source: source.clone(),
+        process: process.into(),
+        machine: machine.into(),
+        name: name.into(),
+    };
     let session = Session::start(volume, options, reporter, notice)?;
     let _ = shared.set(Arc::downgrade(&session));
     Ok(session)
@@ -105,7 +121,9 @@ fn answer(session: Option<&Session>, ask: &Ask) -> Result<serde_json::Value, Str
         (Ask::Detail(on), Some(session)) => session.set_detail(*on),
         (Ask::Speed(speed), Some(session)) => session.teller.set_speed(*speed),
         (Ask::Freeze(frozen), Some(session)) => session.teller.set_frozen(*frozen),
-        (Ask::Words(words), _) => return Err(format!("a client does not understand `{}`", words.join(" "))),
+        (Ask::Words(words), _) => {
+            return Err(format!("a client does not understand `{}`", words.join(" ")));
+        }
         _ => {}
     }
     Ok(serde_json::Value::Null)

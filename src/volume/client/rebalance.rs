@@ -35,9 +35,16 @@ const PIECE: u32 = 1 << 20;
 /// Runs the mover of one server to its end.
 pub fn run(source: &Source, machine: &str, volume_id: &str, mode: DefragMode) -> io::Result<()> {
     let (volumes, _line) = processes::obtain(source, machine, volume_id)?;
-    let volume = volumes.into_iter().next().ok_or_else(|| io::Error::other("there is no such volume"))?;
+    let volume =
+        volumes.into_iter().next().ok_or_else(|| io::Error::other("there is no such volume"))?;
     let name = format!("{machine}/rebalance");
-    let session = processes::start(volume.clone(), source, machine, ("rebalance", "client", &name), |_, _| {})?;
+    let session = processes::start(
+        volume.clone(),
+        source,
+        machine,
+        ("rebalance", "client", &name),
+        |_, _| {},
+    )?;
     let ready = session.wait_ready(Duration::from_secs(10));
     let mut mover = Mover::new(session, machine, mode, matches!(source, Source::Managers(_)));
     if !ready {
@@ -114,7 +121,11 @@ impl Mover {
 
     /// A line in the log: what could not be done, and why.
     fn log(&self, what: &str, errno: i32) {
-        eprintln!("{}-dht: {what}: {}", self.graph.volume.name, io::Error::from_raw_os_error(errno));
+        eprintln!(
+            "{}-dht: {what}: {}",
+            self.graph.volume.name,
+            io::Error::from_raw_os_error(errno)
+        );
     }
 
     /// A directory's path, as far as one is known.
@@ -183,7 +194,8 @@ impl Mover {
             Err(libc::ENOENT) => {}
             Err(errno) => {
                 self.progress.failures += 1;
-                let what = format!("file {} in {}", String::from_utf8_lossy(at.1), self.words(at.0));
+                let what =
+                    format!("file {} in {}", String::from_utf8_lossy(at.1), self.words(at.0));
                 self.log(&what, errno);
             }
         }
@@ -193,7 +205,8 @@ impl Mover {
     fn drop_link(&self, at_set: usize, at: (Gfid, &Bytes), gfid: Gfid) -> Result<(), i32> {
         let set = &self.graph.sets[at_set];
         let _held = set.lock(vec![lock::inode(gfid)])?;
-        let is_link = set.lookup(at.0, at.1).map(|found| found.gfid == gfid && found.linkto.is_some());
+        let is_link =
+            set.lookup(at.0, at.1).map(|found| found.gfid == gfid && found.linkto.is_some());
         if is_link == Ok(true) { set.unlink(at.0, at.1, false) } else { Ok(()) }
     }
 
@@ -219,7 +232,8 @@ impl Mover {
             return Err(libc::ENOENT);
         }
         self.prepare(from, source, target, at, &inode)?;
-        let copied = copy(source, target, &inode).and_then(|size| dress(source, target, &inode).map(|()| size));
+        let copied = copy(source, target, &inode)
+            .and_then(|size| dress(source, target, &inode).map(|()| size));
         let size = copied.inspect_err(|_| {
             let _ = target.unlink(at.0, at.1, false);
         })?;
@@ -248,10 +262,17 @@ impl Mover {
         }
         let iatt = &inode.iatt;
         let is_link = iatt.kind() == libc::S_IFLNK;
-        let link =
-            if is_link { source.tell(inode.gfid, &Fop::Readlink { gfid: inode.gfid })?.bytes()? } else { Bytes::new() };
+        let link = if is_link {
+            source.tell(inode.gfid, &Fop::Readlink { gfid: inode.gfid })?.bytes()?
+        } else {
+            Bytes::new()
+        };
         let back = format!("{}\0", self.graph.name(from));
-        let xattrs = if iatt.is_file() { vec![(Bytes::from_static(LINKTO.as_bytes()), back.into())] } else { vec![] };
+        let xattrs = if iatt.is_file() {
+            vec![(Bytes::from_static(LINKTO.as_bytes()), back.into())]
+        } else {
+            vec![]
+        };
         let mode = if iatt.is_file() { super::dht::LINKTO_MODE } else { iatt.mode };
         target.make(dir, name, Node { mode, ..iatt.node(inode.gfid, link, xattrs) }).map(drop)
     }
@@ -261,11 +282,16 @@ impl Mover {
             return;
         }
         let path = self.session.files.path(&self.graph, dir).unwrap_or_default();
-        let path =
-            format!("{}/{}", String::from_utf8_lossy(&path).trim_end_matches('/'), String::from_utf8_lossy(name));
+        let path = format!(
+            "{}/{}",
+            String::from_utf8_lossy(&path).trim_end_matches('/'),
+            String::from_utf8_lossy(name)
+        );
         let (from, to) = (self.graph.name(from), self.graph.name(to));
         let volume = self.graph.volume.name.clone();
-        self.session.reporter.report(None, What::Volume(VolumeEvent::Moved { volume, path, from, to, bytes }));
+        self.session
+            .reporter
+            .report(None, What::Volume(VolumeEvent::Moved { volume, path, from, to, bytes }));
     }
 
     /// Tells the manager how far it is, about once a second.
@@ -324,8 +350,14 @@ fn dress(source: &Set, target: &Set, inode: &Inode) -> Result<(), i32> {
     }
     let mode = (iatt.kind() != libc::S_IFLNK).then_some(iatt.mode & 0o7777);
     let times = (Some(iatt.atime), Some(iatt.mtime), Some(iatt.ctime));
-    let change =
-        Change { mode, uid: Some(iatt.uid), gid: Some(iatt.gid), atime: times.0, mtime: times.1, ctime: times.2 };
+    let change = Change {
+        mode,
+        uid: Some(iatt.uid),
+        gid: Some(iatt.gid),
+        atime: times.0,
+        mtime: times.1,
+        ctime: times.2,
+    };
     target.change_metadata(gfid, &Fop::Setattr { gfid, change })?;
     if iatt.is_file() {
         let key = Bytes::from_static(LINKTO.as_bytes());

@@ -103,7 +103,9 @@ fn healer(volume: Volume, source: &Source, machine: &str) -> io::Result<Healer> 
         }
     })?;
     let (own, machine) = (session.clone(), machine.to_string());
-    std::thread::Builder::new().name("healer".into()).spawn(move || rounds(&own, &machine, &waiting))?;
+    std::thread::Builder::new()
+        .name("healer".into())
+        .spawn(move || rounds(&own, &machine, &waiting))?;
     Ok(Healer { session, orders })
 }
 
@@ -130,7 +132,9 @@ fn rounds(session: &Session, machine: &str, waiting: &Receiver<Order>) {
         again = healed + busy > 0;
         if healed + left > 0 {
             let volume = volume.name.clone();
-            session.reporter.report(None, What::Volume(VolumeEvent::Crawled { volume, healed, left }));
+            session
+                .reporter
+                .report(None, What::Volume(VolumeEvent::Crawled { volume, healed, left }));
         }
     }
 }
@@ -149,10 +153,13 @@ fn round(session: &Session, machine: &str, full: bool) -> Round {
     let replica = graph.volume.replica.max(1);
     let mut total = Round::default();
     for (n, set) in graph.sets.iter().enumerate() {
-        let hosts = graph.volume.bricks.iter().skip(n * replica).take(replica).map(|b| b.host.as_str());
-        let own: Kids = hosts.enumerate().filter(|(_, host)| *host == machine).map(|(i, _)| i).collect();
+        let hosts =
+            graph.volume.bricks.iter().skip(n * replica).take(replica).map(|b| b.host.as_str());
+        let own: Kids =
+            hosts.enumerate().filter(|(_, host)| *host == machine).map(|(i, _)| i).collect();
         let own = own & set.wire.up();
-        let mut gfids: BTreeSet<Gfid> = own.iter().filter_map(|kid| indexed(set, kid)).flatten().collect();
+        let mut gfids: BTreeSet<Gfid> =
+            own.iter().filter_map(|kid| indexed(set, kid)).flatten().collect();
         if full && own.has(0) {
             gfids.extend(everything(set));
         }

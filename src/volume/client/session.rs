@@ -68,11 +68,14 @@ impl Session {
         let (words, heard) = channel();
         let empty = Graph { volume: volume.clone(), sets: vec![] };
         let links = Mutex::default();
-        let (files, client, teller) = (Files::new(empty), Gfid::random(), Teller::new(reporter.clone()));
+        let (files, client, teller) =
+            (Files::new(empty), Gfid::random(), Teller::new(reporter.clone()));
         let session = Arc::new(Self { files, options, client, teller, words, links, reporter });
         session.take(volume)?;
         let (one, two) = (Arc::downgrade(&session), Arc::downgrade(&session));
-        std::thread::Builder::new().name("words".into()).spawn(move || listen(&one, &heard, &notice))?;
+        std::thread::Builder::new()
+            .name("words".into())
+            .spawn(move || listen(&one, &heard, &notice))?;
         std::thread::Builder::new().name("ping".into()).spawn(move || ping(&two))?;
         Ok(session)
     }
@@ -84,8 +87,10 @@ impl Session {
         let mut sets = Vec::new();
         let mut seats = HashMap::new();
         for (n, bricks) in volume.sets().enumerate() {
-            let kids: Vec<(usize, Arc<Connection>)> =
-                bricks.iter().map(|brick| self.connection(&volume, brick)).collect::<io::Result<_>>()?;
+            let kids: Vec<(usize, Arc<Connection>)> = bricks
+                .iter()
+                .map(|brick| self.connection(&volume, brick))
+                .collect::<io::Result<_>>()?;
             let set = unchanged(&old, &Shape::of(&volume, n), bricks).unwrap_or_else(|| {
                 let net = Net(kids.iter().map(|(_, c)| c.clone()).collect());
                 let near = bricks.iter().position(|b| b.host == self.options.machine);
@@ -120,7 +125,11 @@ impl Session {
     }
 
     /// The connection to a brick; a new one if there is none.
-    fn connection(self: &Arc<Self>, volume: &Volume, brick: &Brick) -> io::Result<(usize, Arc<Connection>)> {
+    fn connection(
+        self: &Arc<Self>,
+        volume: &Volume,
+        brick: &Brick,
+    ) -> io::Result<(usize, Arc<Connection>)> {
         let key = brick.name();
         if let Some((number, connection)) = self.links.lock().by_brick.get(&key) {
             return Ok((*number, connection.clone()));
@@ -129,9 +138,14 @@ impl Session {
         links.next += 1;
         let number = links.next;
         drop(links);
-        let hello = Hello { client: self.client, process: self.options.process.clone(), brick: brick.path.clone() };
+        let hello = Hello {
+            client: self.client,
+            process: self.options.process.clone(),
+            brick: brick.path.clone(),
+        };
         let target = Target { from: self.options.name.clone(), to: brick.name(), hello };
-        let (own, source, from) = (Arc::downgrade(self), self.options.source.clone(), self.options.machine.clone());
+        let (own, source, from) =
+            (Arc::downgrade(self), self.options.source.clone(), self.options.machine.clone());
         let brick = brick.clone();
         let locate = Box::new(move || locate(&own, &source, &from, &brick));
         let connection = Connection::start(number, target, locate, self.words.clone())?;
@@ -176,7 +190,8 @@ impl Session {
 
     /// Lets go of a file that one brick keeps for us ([`Word::Gone`]).
     pub fn let_go(&self, gfid: Gfid, number: usize) {
-        let connection = self.links.lock().by_brick.values().find(|(n, _)| *n == number).map(|(_, c)| c.clone());
+        let connection =
+            self.links.lock().by_brick.values().find(|(n, _)| *n == number).map(|(_, c)| c.clone());
         if let Some(connection) = connection {
             connection.post(0, vec![Fop::Close { gfid }]);
         }
@@ -202,7 +217,11 @@ impl Session {
     fn report_link(&self, brick: usize, up: bool) {
         let volume = &self.files.graph().volume;
         let Some(b) = volume.bricks.get(brick) else { return };
-        let happening = crate::volume::VolumeEvent::Connection { volume: volume.name.clone(), brick: b.name(), up };
+        let happening = crate::volume::VolumeEvent::Connection {
+            volume: volume.name.clone(),
+            brick: b.name(),
+            up,
+        };
         self.reporter.report(None, What::Volume(happening));
     }
 }
@@ -224,11 +243,18 @@ fn until(patience: Duration, holds: impl Fn() -> bool) {
 /// The set of an old graph that has these bricks in this shape: it goes on, with its locks and what it knows.
 fn unchanged(old: &Graph, wanted: &Shape, bricks: &[Brick]) -> Option<Arc<Set>> {
     let names = |bricks: &[Brick]| bricks.iter().map(Brick::name).collect::<Vec<_>>();
-    let same = |(n, own): (usize, &[Brick])| Shape::of(&old.volume, n) == *wanted && names(own) == names(bricks);
+    let same = |(n, own): (usize, &[Brick])| {
+        Shape::of(&old.volume, n) == *wanted && names(own) == names(bricks)
+    };
     old.volume.sets().enumerate().position(same).and_then(|n| old.sets.get(n).cloned())
 }
 
-fn locate(session: &Weak<Session>, source: &Source, from: &str, brick: &Brick) -> io::Result<SocketAddr> {
+fn locate(
+    session: &Weak<Session>,
+    source: &Source,
+    from: &str,
+    brick: &Brick,
+) -> io::Result<SocketAddr> {
     let session = session.upgrade().ok_or(io::ErrorKind::NotConnected)?;
     let via = session.links.lock().via;
     match via {
@@ -250,7 +276,8 @@ fn ping(session: &Weak<Session>) {
     loop {
         std::thread::sleep(Duration::from_secs(1));
         let Some(session) = session.upgrade() else { return };
-        let connections: Vec<_> = session.links.lock().by_brick.values().map(|(_, c)| c.clone()).collect();
+        let connections: Vec<_> =
+            session.links.lock().by_brick.values().map(|(_, c)| c.clone()).collect();
         connections.iter().for_each(|c| c.ping());
     }
 }

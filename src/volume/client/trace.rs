@@ -131,7 +131,10 @@ impl Teller {
         let mut room = self.room.lock();
         let gained = room.1.elapsed().as_millis() / ANOTHER.as_millis();
         if gained > 0 {
-            *room = ((room.0 + u32::try_from(gained).unwrap_or(IN_A_ROW)).min(IN_A_ROW), Instant::now());
+            *room = (
+                (room.0 + u32::try_from(gained).unwrap_or(IN_A_ROW)).min(IN_A_ROW),
+                Instant::now(),
+            );
         }
         let has = room.0 > 0;
         room.0 -= u32::from(has);
@@ -258,7 +261,10 @@ mod tests {
                 step("afr", "way-done", Vec::new);
                 done.send(()).unwrap();
             });
-            assert!(waits.recv_timeout(Duration::from_millis(50)).is_err(), "it goes on although the world is frozen");
+            assert!(
+                waits.recv_timeout(Duration::from_millis(50)).is_err(),
+                "it goes on although the world is frozen"
+            );
             thaw(&teller);
             waits.recv_timeout(Duration::from_secs(5)).expect("it goes on");
         }

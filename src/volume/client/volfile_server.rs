@@ -55,7 +55,8 @@ impl Manager {
     pub fn ask<R: Request>(&mut self, request: &R, patience: Duration) -> io::Result<R::Reply> {
         self.asked += 1;
         let id = format!("{}/{}#{}", self.from, std::process::id(), self.asked);
-        let (from, to, kind, body) = (self.from.clone(), self.to.clone(), R::KIND.into(), encode(request).into());
+        let (from, to, kind, body) =
+            (self.from.clone(), self.to.clone(), R::KIND.into(), encode(request).into());
         let envelope = Envelope { id: id.clone(), from, to, kind, body, ..Envelope::default() };
         write_frame(&mut self.stream, &envelope)?;
         self.stream.set_read_timeout(Some(patience))?;
@@ -75,7 +76,9 @@ impl Manager {
             let envelope: Envelope = read_frame(&mut self.stream)?;
             match envelope.kind.as_str() {
                 FETCHSPEC => return Ok(Push::Volumes(decode(&envelope.body)?)),
-                HEAL => return decode(&envelope.body).map(|(volume, full)| Push::Heal(volume, full)),
+                HEAL => {
+                    return decode(&envelope.body).map(|(volume, full)| Push::Heal(volume, full));
+                }
                 _ => {}
             }
         }
@@ -83,11 +86,17 @@ impl Manager {
 }
 
 /// Gets volumes from the first of the managers that answers, and keeps the line.
-pub fn fetch(servers: &[String], from: &str, volume_id: &str) -> io::Result<(Manager, Vec<Volume>)> {
+pub fn fetch(
+    servers: &[String],
+    from: &str,
+    volume_id: &str,
+) -> io::Result<(Manager, Vec<Volume>)> {
     let mut error = io::Error::other("no server was named");
     for host in servers {
         let ask = GetSpec { volume_id: volume_id.into() };
-        match Manager::dial(from, host).and_then(|mut m| m.ask(&ask, ANSWERS).map(|volumes| (m, volumes))) {
+        match Manager::dial(from, host)
+            .and_then(|mut m| m.ask(&ask, ANSWERS).map(|volumes| (m, volumes)))
+        {
             Ok(found) => return Ok(found),
             Err(e) => error = e,
         }
@@ -102,12 +111,14 @@ pub fn locate(source: &Source, from: &str, brick: &Brick) -> io::Result<SocketAd
             let volume = read_file(path)?;
             volume.brick(&brick.host, &brick.path).map_or(0, |(_, b)| b.port)
         }
-        Source::Managers(_) => {
-            Manager::dial(from, &brick.host)?.ask(&PortByBrick { path: brick.path.clone() }, ANSWERS)?
-        }
+        Source::Managers(_) => Manager::dial(from, &brick.host)?
+            .ask(&PortByBrick { path: brick.path.clone() }, ANSWERS)?,
     };
     if port == 0 {
-        return Err(io::Error::new(io::ErrorKind::NotConnected, format!("{} does not run", brick.name())));
+        return Err(io::Error::new(
+            io::ErrorKind::NotConnected,
+            format!("{} does not run", brick.name()),
+        ));
     }
     Ok(SocketAddr::new(hosts::resolve(&brick.host)?, port))
 }

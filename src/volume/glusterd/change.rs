@@ -70,7 +70,9 @@ impl Op {
             (Change::Stop, Some(volume)) => volume.status = Status::Stopped,
             (Change::Set(key, value), Some(volume)) => volume.set_option(key, value),
             (Change::AddBrick(new), Some(volume)) => volume.bricks.extend_from_slice(new),
-            (Change::Rebalance { task, .. }, Some(volume)) => volume.commit_hash = (task.as_u128() as u32).max(2),
+            (Change::Rebalance { task, .. }, Some(volume)) => {
+                volume.commit_hash = (task.as_u128() as u32).max(2)
+            }
         }
         volume.map(|volume| Volume { version: volume.version + 1, ..volume })
     }

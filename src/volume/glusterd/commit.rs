@@ -26,7 +26,11 @@ impl Manager {
         state.judge(op)?;
         let own = state.uuid;
         let local = |b: &&Brick| b.peer == own;
-        op.change.new_bricks().iter().filter(local).try_for_each(|b| disk::stage_new_brick(b, op.force))?;
+        op.change
+            .new_bricks()
+            .iter()
+            .filter(local)
+            .try_for_each(|b| disk::stage_new_brick(b, op.force))?;
         if op.change != Change::Start || op.force {
             return Ok(());
         }
@@ -68,7 +72,12 @@ impl Manager {
 
     /// Lets the processes of this server follow a change: none → created, started, stopped, smaller, larger, gone. A brick that died
     /// earlier stays dead unless `all` are to run. Gives whether those run that should.
-    pub async fn follow(self: &Arc<Self>, old: Option<&Volume>, new: Option<&Volume>, all: bool) -> bool {
+    pub async fn follow(
+        self: &Arc<Self>,
+        old: Option<&Volume>,
+        new: Option<&Volume>,
+        all: bool,
+    ) -> bool {
         let started = new.filter(|v| v.status == Status::Started);
         if let Some(old) = old {
             for brick in gone(old, started, self.uuid()) {
@@ -91,7 +100,11 @@ impl Manager {
     }
 
     /// Starts those bricks of this server that are meant and do not run; gives whether they run then.
-    pub async fn start_bricks(self: &Arc<Self>, volume: &Volume, which: impl Fn(&Brick) -> bool) -> bool {
+    pub async fn start_bricks(
+        self: &Arc<Self>,
+        volume: &Volume,
+        which: impl Fn(&Brick) -> bool,
+    ) -> bool {
         let own = self.uuid();
         let mut all_run = true;
         for brick in volume.bricks.iter().filter(|b| b.peer == own && which(b)) {
@@ -103,10 +116,15 @@ impl Manager {
         all_run
     }
 
-    async fn start_one_brick(self: &Arc<Self>, volume: &Volume, brick: &Brick) -> Result<(), String> {
+    async fn start_one_brick(
+        self: &Arc<Self>,
+        volume: &Volume,
+        brick: &Brick,
+    ) -> Result<(), String> {
         disk::check_brick(volume, brick)?;
         let started = self.daemons.start_brick(&self.place, volume, brick).await;
-        let started = started.map_err(|e| format!("brick {} does not run: {e}; its log says more", brick.name()))?;
+        let started = started
+            .map_err(|e| format!("brick {} does not run: {e}; its log says more", brick.name()))?;
         if let Some(process) = started {
             let (manager, volume, name) = (self.clone(), volume.name.clone(), brick.name());
             // It stays so until `volume start V force`.
@@ -124,7 +142,9 @@ impl Manager {
         self.tell_pool();
         let volumes: Vec<Volume> = self.state().volumes.values().cloned().collect();
         let healed = |v: &Volume| {
-            v.status == Status::Started && v.is_replicated() && options::is_on(v, "cluster.self-heal-daemon")
+            v.status == Status::Started
+                && v.is_replicated()
+                && options::is_on(v, "cluster.self-heal-daemon")
         };
         if volumes.iter().any(healed) {
             if let Err(e) = self.daemons.start_healer(&self.place) {
@@ -162,7 +182,12 @@ impl Manager {
 
     /// A mover that ended without having said how it went has failed.
     fn mover_ended(&self, volume: &str, id: uuid::Uuid) {
-        let left = self.state().tasks.get(volume).filter(|t| t.id == id && t.is_running()).map(|t| t.progress.clone());
+        let left = self
+            .state()
+            .tasks
+            .get(volume)
+            .filter(|t| t.id == id && t.is_running())
+            .map(|t| t.progress.clone());
         left.map(|progress| self.moved(Defrag { state: DefragState::Failed, ..progress }));
     }
 

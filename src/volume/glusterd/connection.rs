@@ -52,7 +52,11 @@ pub struct Caller {
 impl Caller {
     /// Connects as machine `from` to the manager or brick `process` of machine `to` at `address`. `process` is its name in the
     /// world (`server2/glusterd`), by which the link switch finds it.
-    pub async fn dial(from: &str, (to, process): (&str, &str), address: SocketAddr) -> io::Result<Self> {
+    pub async fn dial(
+        from: &str,
+        (to, process): (&str, &str),
+        address: SocketAddr,
+    ) -> io::Result<Self> {
         let stream = tokio::time::timeout(CONNECT, TcpStream::connect(address)).await??;
         stream.set_nodelay(true)?;
         let (reading, writing) = stream.into_split();
@@ -61,12 +65,27 @@ impl Caller {
         let (frames, queue) = mpsc::unbounded_channel();
         let (waiting, closed) = (Waiting::default(), CancellationToken::new());
         tokio::spawn(write_all(out, queue, closed.clone()));
-        tokio::spawn(read_replies(FramedRead::new(reading, codec()), waiting.clone(), closed.clone()));
-        Ok(Self { from: from.into(), to: to.into(), next: AtomicU64::new(1), frames, waiting, closed })
+        tokio::spawn(read_replies(
+            FramedRead::new(reading, codec()),
+            waiting.clone(),
+            closed.clone(),
+        ));
+        Ok(Self {
+            from: from.into(),
+            to: to.into(),
+            next: AtomicU64::new(1),
+            frames,
+            waiting,
+            closed,
+        })
     }
 
     /// Asks and waits for the reply, at most `limit`.
-    pub async fn call<R: Request>(&self, request: &R, limit: Duration) -> Result<R::Reply, CallError> {
+    pub async fn call<R: Request>(
+        &self,
+        request: &R,
+        limit: Duration,
+    ) -> Result<R::Reply, CallError> {
         let (answer, reply) = oneshot::channel();
         let envelope = self.envelope(R::KIND, encode(request));
         let id = envelope.id.clone();
@@ -77,7 +96,8 @@ impl Caller {
         let reply = tokio::time::timeout(limit, reply).await;
         self.waiting.lock().remove(&id);
         let body = reply.map_err(|_| CallError::TimedOut)?.map_err(|_| CallError::Disconnected)?;
-        let result: Result<R::Reply, String> = decode(&body).map_err(|e| CallError::Refused(e.to_string()))?;
+        let result: Result<R::Reply, String> =
+            decode(&body).map_err(|e| CallError::Refused(e.to_string()))?;
         result.map_err(CallError::Refused)
     }
 
@@ -170,7 +190,8 @@ impl Pusher {
         let n = NEXT.fetch_add(1, Relaxed);
         let (from, to, kind) = (self.own.clone(), self.to.clone(), kind.to_owned());
         let id = format!("{from}/glusterd<{to}#{n}");
-        let envelope = Envelope { id, from, to, cause, kind, body: body.into(), ..Envelope::default() };
+        let envelope =
+            Envelope { id, from, to, cause, kind, body: body.into(), ..Envelope::default() };
         // Who is gone hears nothing.
         let _ = self.frames.send(envelope);
     }
@@ -207,7 +228,9 @@ where
     let closed = CancellationToken::new();
     tokio::spawn(write_all(FramedWrite::new(writing, codec()), queue, closed.clone()));
     let pusher = Pusher { own, to: from.clone(), frames: sender };
-    while let Some(Ok(frame)) = tokio::select! { next = frames.next() => next, () = closed.cancelled() => None } {
+    while let Some(Ok(frame)) =
+        tokio::select! { next = frames.next() => next, () = closed.cancelled() => None }
+    {
         let Ok(envelope) = decode::<Envelope>(&frame) else { break };
         let Envelope { id, kind, body, .. } = envelope;
         let (pusher, name) = (pusher.clone(), kind.clone());
@@ -251,8 +274,10 @@ mod tests {
             })
             .await;
         });
-        let caller = Caller::dial("server2", ("server1", "server1/glusterd"), address).await.unwrap();
-        let (slow, fast) = (PortByBrick { path: "/slow".into() }, PortByBrick { path: "/fast".into() });
+        let caller =
+            Caller::dial("server2", ("server1", "server1/glusterd"), address).await.unwrap();
+        let (slow, fast) =
+            (PortByBrick { path: "/slow".into() }, PortByBrick { path: "/fast".into() });
         let limit = Duration::from_secs(5);
         let (first, second) = tokio::join!(caller.call(&slow, limit), caller.call(&fast, limit));
         assert_eq!(first.unwrap(), 1);
@@ -265,7 +290,8 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(async move { drop(listener.accept().await) });
-        let caller = Caller::dial("server2", ("server1", "server1/glusterd"), address).await.unwrap();
+        let caller =
+            Caller::dial("server2", ("server1", "server1/glusterd"), address).await.unwrap();
         let asked = caller.call(&PortByBrick { path: "/b".into() }, Duration::from_secs(60)).await;
         assert!(matches!(asked, Err(CallError::Disconnected)), "{asked:?}");
     }

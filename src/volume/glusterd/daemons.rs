@@ -110,8 +110,10 @@ impl Daemons {
         }
         let pid_file = place.run.join("glustershd/glustershd.pid");
         let args = client_args(place, "glustershd", SHD_VOLUME_ID);
-        let spec = Spec { name: "glusterfs", args, log: place.log.join("glustershd.log"), pid_file };
-        let process = Process::adopt(&spec.pid_file, "glustershd").map_or_else(|| Process::start(&spec), Ok)?;
+        let spec =
+            Spec { name: "glusterfs", args, log: place.log.join("glustershd.log"), pid_file };
+        let process = Process::adopt(&spec.pid_file, "glustershd")
+            .map_or_else(|| Process::start(&spec), Ok)?;
         *self.healer.lock() = Some(process);
         Ok(())
     }
@@ -124,18 +126,32 @@ impl Daemons {
     }
 
     /// Starts the mover of a volume's files on this server; gives its process.
-    pub fn start_mover(&self, place: &ServerPaths, volume: &str, mode: DefragMode) -> io::Result<Process> {
+    pub fn start_mover(
+        &self,
+        place: &ServerPaths,
+        volume: &str,
+        mode: DefragMode,
+    ) -> io::Result<Process> {
         let mut args = client_args(place, "rebalance", &format!("/{volume}"));
-        args.extend(mode.to_possible_value().map(|word| format!("--mode={}", word.get_name()).into()));
+        args.extend(
+            mode.to_possible_value().map(|word| format!("--mode={}", word.get_name()).into()),
+        );
         let pid_file = place.run.join(format!("vols/{volume}/rebalance.pid"));
-        let spec = Spec { name: "glusterfs", args, log: place.log.join(format!("{volume}-rebalance.log")), pid_file };
+        let spec = Spec {
+            name: "glusterfs",
+            args,
+            log: place.log.join(format!("{volume}-rebalance.log")),
+            pid_file,
+        };
         Process::start(&spec)
     }
 }
 
 fn client_args(place: &ServerPaths, process: &str, volume_id: &str) -> Vec<OsString> {
     let server = format!("--volfile-server={}", place.name);
-    ["--process-name", process, &server, &format!("--volfile-id={volume_id}")].map(OsString::from).into()
+    ["--process-name", process, &server, &format!("--volfile-id={volume_id}")]
+        .map(OsString::from)
+        .into()
 }
 
 fn definition_file(place: &ServerPaths, volume: &str) -> PathBuf {
@@ -143,7 +159,12 @@ fn definition_file(place: &ServerPaths, volume: &str) -> PathBuf {
 }
 
 fn pid_file(place: &ServerPaths, volume: &Volume, brick: &Brick) -> PathBuf {
-    place.run.join(format!("vols/{}/{}{}.pid", volume.name, brick.host, brick.path.replace('/', "-")))
+    place.run.join(format!(
+        "vols/{}/{}{}.pid",
+        volume.name,
+        brick.host,
+        brick.path.replace('/', "-")
+    ))
 }
 
 /// The brick's process and port, if it runs, started by whomever.
@@ -154,11 +175,24 @@ fn adopt(pid_file: &Path) -> Option<(Process, u16)> {
 }
 
 fn brick_spec(place: &ServerPaths, volume: &Volume, brick: &Brick, port: u16) -> Spec {
-    let (pid_file, definition) = (pid_file(place, volume, brick), definition_file(place, &volume.name));
-    let log = place.log.join(format!("bricks/{}.log", brick.path.trim_start_matches('/').replace('/', "-")));
+    let (pid_file, definition) =
+        (pid_file(place, volume, brick), definition_file(place, &volume.name));
+    let log = place
+        .log
+        .join(format!("bricks/{}.log", brick.path.trim_start_matches('/').replace('/', "-")));
     let mut args: Vec<OsString> = vec!["-s".into(), brick.host.clone().into()];
-    args.extend(["-p".into(), pid_file.clone().into_os_string(), "--brick-name".into(), brick.path.clone().into()]);
-    args.extend(["--brick-port".into(), port.to_string().into(), "--volume-file".into(), definition.into_os_string()]);
+    args.extend([
+        "-p".into(),
+        pid_file.clone().into_os_string(),
+        "--brick-name".into(),
+        brick.path.clone().into(),
+    ]);
+    args.extend([
+        "--brick-port".into(),
+        port.to_string().into(),
+        "--volume-file".into(),
+        definition.into_os_string(),
+    ]);
     Spec { name: "glusterfsd", args, log, pid_file }
 }
 

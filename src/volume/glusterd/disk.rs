@@ -22,7 +22,9 @@ pub fn stage_new_brick(brick: &Brick, force: bool) -> Result<(), String> {
     let path = Path::new(&brick.path);
     if shares(path) {
         let name = brick.name();
-        return Err(format!("{name}: the servers of a world have this folder in common. Take one below /data or /srv"));
+        return Err(format!(
+            "{name}: the servers of a world have this folder in common. Take one below /data or /srv"
+        ));
     }
     make_directory(brick, path)?;
     if !force {
@@ -42,25 +44,33 @@ pub fn stage_new_brick(brick: &Brick, force: bool) -> Result<(), String> {
         }
     }
     let above = path.ancestors().skip(1).find(|dir| volume_id(dir).is_some());
-    above.map_or(Ok(()), |_| Err(format!("{} or a prefix of it is already part of a volume", brick.path)))
+    above.map_or(Ok(()), |_| {
+        Err(format!("{} or a prefix of it is already part of a volume", brick.path))
+    })
 }
 
 fn make_directory(brick: &Brick, path: &Path) -> Result<(), String> {
     match fs::create_dir(path) {
         Ok(()) => Ok(()),
         Err(_) if path.is_dir() => Ok(()),
-        Err(_) if path.exists() => {
-            Err(format!("The provided path {} which is already present, is not a directory", brick.path))
-        }
-        Err(e) => {
-            Err(format!("Failed to create brick directory for brick {}. Reason : {} ", brick.name(), errno_text(&e)))
-        }
+        Err(_) if path.exists() => Err(format!(
+            "The provided path {} which is already present, is not a directory",
+            brick.path
+        )),
+        Err(e) => Err(format!(
+            "Failed to create brick directory for brick {}. Reason : {} ",
+            brick.name(),
+            errno_text(&e)
+        )),
     }
 }
 
 pub fn mark_brick(volume: &Volume, brick: &Brick) -> Result<(), String> {
-    let marked = sys::set_xattr(Of::Path(Path::new(&brick.path)), VOLUME_ID, volume.id.as_bytes(), 0);
-    marked.map_err(|e| format!("Failed to set extended attribute {MARK} on {}. Reason : {}", brick.path, e.desc()))
+    let marked =
+        sys::set_xattr(Of::Path(Path::new(&brick.path)), VOLUME_ID, volume.id.as_bytes(), 0);
+    marked.map_err(|e| {
+        format!("Failed to set extended attribute {MARK} on {}. Reason : {}", brick.path, e.desc())
+    })
 }
 
 /// Sees whether a brick of a volume that is to start is there and is the volume's.
@@ -68,7 +78,9 @@ pub fn check_brick(volume: &Volume, brick: &Brick) -> Result<(), String> {
     let path = Path::new(&brick.path);
     if let Err(e) = fs::metadata(path) {
         let (path, name, reason) = (&brick.path, &volume.name, errno_text(&e));
-        return Err(format!("Failed to find brick directory {path} for volume {name}. Reason : {reason}"));
+        return Err(format!(
+            "Failed to find brick directory {path} for volume {name}. Reason : {reason}"
+        ));
     }
     match volume_id(path) {
         Some(id) if id == volume.id => Ok(()),
@@ -103,7 +115,8 @@ pub fn heal_count(brick: &Brick) -> io::Result<usize> {
 fn with_mount(path: &Path) -> (PathBuf, PathBuf) {
     let path = fs::canonicalize(path).unwrap_or_else(|_| path.into());
     let table = fs::read_to_string("/proc/self/mounts").unwrap_or_default();
-    let points = table.lines().filter_map(|line| Some(line.split(' ').nth(1)?.replace("\\040", " ").into()));
+    let points =
+        table.lines().filter_map(|line| Some(line.split(' ').nth(1)?.replace("\\040", " ").into()));
     let over = points.filter(|point: &PathBuf| path.starts_with(point));
     let point = over.max_by_key(|point| point.components().count()).unwrap_or_default();
     (path, point)
@@ -111,7 +124,9 @@ fn with_mount(path: &Path) -> (PathBuf, PathBuf) {
 
 /// What strerror(3) says, without the number that Rust appends.
 fn errno_text(error: &io::Error) -> String {
-    error.raw_os_error().map_or_else(|| error.to_string(), |n| nix::errno::Errno::from_raw(n).desc().to_owned())
+    error
+        .raw_os_error()
+        .map_or_else(|| error.to_string(), |n| nix::errno::Errno::from_raw(n).desc().to_owned())
 }
 
 #[cfg(test)]

@@ -42,11 +42,14 @@ use crate::volume::handshake::MANAGER_PORT;
 
 /// Runs the manager of a server until the process ends.
 pub fn run(place: ServerPaths) -> std::io::Result<()> {
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
+    let runtime =
+        tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     runtime.block_on(async {
         // The address first: of two managers that start at once, only one may touch the store.
         let address = std::net::SocketAddr::new(place.ip, MANAGER_PORT);
-        let taken = |e: std::io::Error| std::io::Error::new(e.kind(), format!("cannot listen on {address}: {e}"));
+        let taken = |e: std::io::Error| {
+            std::io::Error::new(e.kind(), format!("cannot listen on {address}: {e}"))
+        };
         let network = tokio::net::TcpListener::bind(address).await.map_err(taken)?;
         Manager::serve(place, network).await
     })

@@ -57,7 +57,10 @@ impl Manager {
         }
         let uuid = {
             let state = self.state();
-            let uuid = state.peer(&server_name(host)).ok_or_else(|| format!("{host} is not part of cluster"))?.uuid;
+            let uuid = state
+                .peer(&server_name(host))
+                .ok_or_else(|| format!("{host} is not part of cluster"))?
+                .uuid;
             if !force && state.peers.iter().any(|p| p.uuid != uuid && !self.is_connected(p.uuid)) {
                 return Err("One of the peers is probably down. Check with 'peer status'".into());
             }
@@ -82,7 +85,8 @@ impl Manager {
             state.peers.extract_if(.., |p| leaves || p.uuid == request.uuid).collect()
         };
         self.save();
-        let links: Vec<_> = gone.iter().filter_map(|peer| self.links.lock().remove(&peer.uuid)).collect();
+        let links: Vec<_> =
+            gone.iter().filter_map(|peer| self.links.lock().remove(&peer.uuid)).collect();
         join_all(links.iter().map(|link| link.retire())).await;
         self.run_healer_as_needed().await;
         Ok(())
@@ -145,7 +149,11 @@ impl Manager {
     }
 
     /// Somebody wants us in its pool.
-    pub async fn probed(self: &Arc<Self>, request: Probe, incoming: &Incoming) -> Result<Uuid, String> {
+    pub async fn probed(
+        self: &Arc<Self>,
+        request: Probe,
+        incoming: &Incoming,
+    ) -> Result<Uuid, String> {
         let (own, taken) = {
             let state = self.state();
             let stranger = state.peers.iter().all(|p| p.uuid != request.uuid);
@@ -153,7 +161,9 @@ impl Manager {
         };
         if taken {
             let host = request.hostname;
-            return Err(format!("{host} is either already part of another cluster or having volumes configured"));
+            return Err(format!(
+                "{host} is either already part of another cluster or having volumes configured"
+            ));
         }
         // It is called back when it tells who is in the pool: until then it does not know us.
         self.take_in(vec![Peer { uuid: request.uuid, hostname: incoming.from.clone() }]);
@@ -227,7 +237,10 @@ impl Manager {
 
     fn known(&self) -> Known {
         let state = self.state();
-        Known { volumes: state.volumes.values().cloned().collect(), deleted: state.deleted.iter().copied().collect() }
+        Known {
+            volumes: state.volumes.values().cloned().collect(),
+            deleted: state.deleted.iter().copied().collect(),
+        }
     }
 
     /// Somebody compares what it knows with what we do.
@@ -252,9 +265,11 @@ impl Manager {
                 state.deleted.insert(id);
             }
             // What is locked is being changed here too, by the transaction that made it newer there.
-            let wanted = |v: &Volume| !state.deleted.contains(&v.id) && !state.locks.contains_key(&v.name);
+            let wanted =
+                |v: &Volume| !state.deleted.contains(&v.id) && !state.locks.contains_key(&v.name);
             for volume in known.volumes.into_iter().filter(wanted).collect::<Vec<_>>() {
-                let newer = state.volumes.get(&volume.name).is_none_or(|own| age(own) < age(&volume));
+                let newer =
+                    state.volumes.get(&volume.name).is_none_or(|own| age(own) < age(&volume));
                 if newer {
                     let old = state.volumes.insert(volume.name.clone(), volume.clone());
                     new.push((old, volume));

@@ -18,7 +18,14 @@ impl Manager {
             let state = self.state();
             (state.uuid, state.peers.clone())
         };
-        (own, peers.into_iter().map(|peer| (self.is_connected(peer.uuid), peer)).map(|(on, peer)| (peer, on)).collect())
+        (
+            own,
+            peers
+                .into_iter()
+                .map(|peer| (self.is_connected(peer.uuid), peer))
+                .map(|(on, peer)| (peer, on))
+                .collect(),
+        )
     }
 
     /// The volume of this name, or all.
@@ -34,8 +41,10 @@ impl Manager {
     pub async fn collect(self: &Arc<Self>, query: &Query) -> Result<(Volume, Vec<Report>), String> {
         let volume = self.state().volume(&query.volume)?.clone();
         self.may_ask(&volume, &query.about)?;
-        let mut reports =
-            vec![Report { host: "localhost".into(), ..self.report_on(&query.volume, &query.about).await? }];
+        let mut reports = vec![Report {
+            host: "localhost".into(),
+            ..self.report_on(&query.volume, &query.about).await?
+        }];
         let refused = |host: &str, why| format!("Staging failed on {host}. Error: {why}");
         let others = self.ask_peers(&self.connected(), query, refused).await?;
         reports.extend(others.into_iter().map(|(host, report)| Report { host, ..report }));
@@ -50,14 +59,20 @@ impl Manager {
                 Err(format!("Volume {name} is not of type replicate/disperse"))
             }
             About::Heal { .. } if !options::is_on(volume, "cluster.self-heal-daemon") => {
-                Err(format!("Self-heal-daemon is disabled. Heal will not be triggered on volume {name}"))
+                Err(format!(
+                    "Self-heal-daemon is disabled. Heal will not be triggered on volume {name}"
+                ))
             }
             _ => Ok(()),
         }
     }
 
     /// What this server knows.
-    pub async fn report_on(self: &Arc<Self>, volume: &str, about: &About) -> Result<Report, String> {
+    pub async fn report_on(
+        self: &Arc<Self>,
+        volume: &str,
+        about: &About,
+    ) -> Result<Report, String> {
         let (volume, peer, task) = {
             let state = self.state();
             (state.volume(volume)?.clone(), state.uuid, state.tasks.get(volume).cloned())
@@ -72,7 +87,13 @@ impl Manager {
         Ok(Report { host: self.place.name.clone(), bricks, healer: self.daemons.healer(), task })
     }
 
-    fn report_brick(&self, volume: &Volume, index: usize, brick: &Brick, about: &About) -> BrickReport {
+    fn report_brick(
+        &self,
+        volume: &Volume,
+        index: usize,
+        brick: &Brick,
+        about: &About,
+    ) -> BrickReport {
         let running = self.daemons.brick(&key(volume, brick));
         let counts = *about == About::HealCount && running.is_some();
         let waiting = counts.then(|| disk::heal_count(brick).ok()).flatten();

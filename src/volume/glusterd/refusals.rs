@@ -22,40 +22,63 @@ impl State {
         let moves_files = self.tasks.get(name).is_some_and(Task::is_running);
         Err(match &op.change {
             Change::Start if is_started && !op.force => format!("Volume {name} already started"),
-            Change::Stop if !is_started && !op.force => format!("Volume {name} is not in the started state"),
+            Change::Stop if !is_started && !op.force => {
+                format!("Volume {name} is not in the started state")
+            }
             Change::Stop if moves_files && !op.force => {
                 format!("rebalance session is in progress for the volume '{name}'")
             }
             Change::Delete if is_started => {
-                format!("Volume {name} has been started.Volume needs to be stopped before deletion.")
+                format!(
+                    "Volume {name} has been started.Volume needs to be stopped before deletion."
+                )
             }
-            Change::Set(key, value) => return options::check(key, value).map_err(|e| e.to_string()),
+            Change::Set(key, value) => {
+                return options::check(key, value).map_err(|e| e.to_string());
+            }
             Change::AddBrick(_) if moves_files => {
-                format!("Volume name {name} rebalance is in progress. Please retry after completion")
+                format!(
+                    "Volume name {name} rebalance is in progress. Please retry after completion"
+                )
             }
-            Change::AddBrick(bricks) => return self.judge_new_bricks(bricks, volume.replica, op.force),
+            Change::AddBrick(bricks) => {
+                return self.judge_new_bricks(bricks, volume.replica, op.force);
+            }
             Change::Rebalance { .. } if volume.set_count() < 2 => {
-                format!("Volume {name} is not a distribute volume or contains only 1 brick.\nNot performing rebalance")
+                format!(
+                    "Volume {name} is not a distribute volume or contains only 1 brick.\nNot performing rebalance"
+                )
             }
             Change::Rebalance { .. } if !is_started => {
                 format!("Volume {name} needs to be started to perform rebalance")
             }
-            Change::Rebalance { .. } if moves_files => format!("Rebalance on {name} is already started"),
+            Change::Rebalance { .. } if moves_files => {
+                format!("Rebalance on {name} is already started")
+            }
             _ => return Ok(()),
         })
     }
 
     /// New bricks come in whole sets, and none may be, contain, or be contained by a brick that a volume has.
-    fn judge_new_bricks(&self, bricks: &[Brick], replica: usize, force: bool) -> Result<(), String> {
+    fn judge_new_bricks(
+        &self,
+        bricks: &[Brick],
+        replica: usize,
+        force: bool,
+    ) -> Result<(), String> {
         let count = bricks.len();
         if !count.is_multiple_of(replica) {
-            return Err(format!("Incorrect number of bricks supplied {count} with count {replica}"));
+            return Err(format!(
+                "Incorrect number of bricks supplied {count} with count {replica}"
+            ));
         }
         if !force && bricks.chunks(replica).any(shares_a_server) {
             return Err(SAME_SERVER.into());
         }
         let owned: Vec<&Brick> = self.volumes.values().flat_map(|v| &v.bricks).collect();
-        let clash = bricks.iter().find(|b| owned.iter().any(|o| o.peer == b.peer && overlap(&o.path, &b.path)));
+        let clash = bricks
+            .iter()
+            .find(|b| owned.iter().any(|o| o.peer == b.peer && overlap(&o.path, &b.path)));
         clash.map_or(Ok(()), |brick| {
             let name = brick.name();
             Err(format!("Brick: {name} not available. Brick may be containing or be contained by an existing brick."))

@@ -18,7 +18,9 @@ use uuid::Uuid;
 use super::connection::{Caller, Incoming, Pusher, serve};
 use super::daemons::Daemons;
 use super::protocol::{CliChange, CliDetach, CliPeers, CliProbe, CliQuery, CliVolumes};
-use super::protocol::{Commit, Compare, FriendRemove, FriendUpdate, Lock, Peer, Probe, Query, Stage, Unlock};
+use super::protocol::{
+    Commit, Compare, FriendRemove, FriendUpdate, Lock, Peer, Probe, Query, Stage, Unlock,
+};
 use super::server_paths::ServerPaths;
 use super::state::State;
 use super::store;
@@ -110,7 +112,8 @@ impl Manager {
     pub fn connected(&self) -> Vec<(Peer, Arc<Caller>)> {
         let links = self.links.lock().clone();
         let peers = self.state().peers.clone();
-        let linked = |p: Peer| links.get(&p.uuid).filter(|l| !l.is_closed()).map(|l| (p, l.clone()));
+        let linked =
+            |p: Peer| links.get(&p.uuid).filter(|l| !l.is_closed()).map(|l| (p, l.clone()));
         peers.into_iter().filter_map(linked).collect()
     }
 
@@ -180,7 +183,8 @@ impl Manager {
     async fn reroute(self: Arc<Self>, mut changed: mpsc::UnboundedReceiver<String>) {
         while let Some(machine) = changed.recv().await {
             let concerned = |peer: &Peer| ["*", &peer.hostname].contains(&&*machine);
-            let links: Vec<_> = self.connected().into_iter().filter(|(peer, _)| concerned(peer)).collect();
+            let links: Vec<_> =
+                self.connected().into_iter().filter(|(peer, _)| concerned(peer)).collect();
             futures::future::join_all(links.iter().map(|(_, link)| link.retire())).await;
         }
     }
@@ -194,7 +198,10 @@ impl Manager {
             self.tell_volume(&volume.name);
         }
         for volume in volumes.iter().filter(|v| v.status == Status::Started) {
-            self.start_bricks(volume, |b| !as_it_was || self.daemons.is_there(&self.place, volume, b)).await;
+            self.start_bricks(volume, |b| {
+                !as_it_was || self.daemons.is_there(&self.place, volume, b)
+            })
+            .await;
         }
         self.run_healer_as_needed().await;
         self.keep_all_peers();
@@ -241,7 +248,9 @@ impl Manager {
     }
 
     fn port_of(&self, path: &str) -> Result<u16, String> {
-        self.daemons.port(path).ok_or_else(|| format!("no brick {path} runs on {}", self.place.name))
+        self.daemons
+            .port(path)
+            .ok_or_else(|| format!("no brick {path} runs on {}", self.place.name))
     }
 }
 
@@ -249,8 +258,13 @@ impl Manager {
 fn report(place: &ServerPaths, routes: &Routes) -> Reporter {
     let name = format!("{}/glusterd", place.name);
     let listen = Some(SocketAddr::new(place.ip, MANAGER_PORT));
-    let introduction =
-        Introduction { name: name.clone(), role: "glusterd".into(), machine: place.name.clone(), listen, also: vec![] };
+    let introduction = Introduction {
+        name: name.clone(),
+        role: "glusterd".into(),
+        machine: place.name.clone(),
+        listen,
+        also: vec![],
+    };
     let routes = routes.clone();
     let asked = move |question: Question| {
         let answer = match &question.ask {
@@ -258,10 +272,13 @@ fn report(place: &ServerPaths, routes: &Routes) -> Reporter {
                 routes.set(to, *via);
                 Ok(serde_json::Value::Null)
             }
-            Ask::Words(words) => Err(format!("glusterd does not understand {words:?}; ask `gluster`")),
+            Ask::Words(words) => {
+                Err(format!("glusterd does not understand {words:?}; ask `gluster`"))
+            }
             _ => Ok(serde_json::Value::Null),
         };
         question.answer(answer);
     };
-    Reporter::connect(&socket_path(), introduction, asked).unwrap_or_else(|_| Reporter::silent(&name))
+    Reporter::connect(&socket_path(), introduction, asked)
+        .unwrap_or_else(|_| Reporter::silent(&name))
 }

@@ -43,7 +43,9 @@ impl ServerPaths {
                 let root = Path::new(&root).join(name);
                 (root.join("glusterd"), root.join("run"), root.join("log"))
             }
-            None => ("/var/lib/glusterd".into(), "/run/gluster".into(), "/var/log/glusterfs".into()),
+            None => {
+                ("/var/lib/glusterd".into(), "/run/gluster".into(), "/var/log/glusterfs".into())
+            }
         };
         Self { name: name.into(), ip, state, run, log }
     }
@@ -70,10 +72,13 @@ pub fn ensure_manager(host: &str) -> io::Result<()> {
     let host = server_name(host);
     if world::wire::socket_path().exists() {
         let keeper = world::client::Client::connect(&world::wire::socket_path())?;
-        let holder = keeper.run("gluster", world::Command::Server(host.clone())).map_err(io::Error::other)?;
+        let holder = keeper
+            .run("gluster", world::Command::Server(host.clone()))
+            .map_err(io::Error::other)?;
         return start(&host, holder.as_i64());
     }
-    let beside = std::env::var_os("TERRARIUM_ROOT").is_some_and(|root| Path::new(&root).join(&host).is_dir());
+    let beside = std::env::var_os("TERRARIUM_ROOT")
+        .is_some_and(|root| Path::new(&root).join(&host).is_dir());
     if beside || host == ServerPaths::here().name { start(&host, None) } else { Ok(()) }
 }
 

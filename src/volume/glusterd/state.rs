@@ -44,7 +44,9 @@ impl State {
     pub fn lock(&mut self, volume: &str, by: Uuid, now: Instant) -> Result<(), String> {
         self.locks.retain(|_, (_, since)| now.saturating_duration_since(*since) < LOCK_EXPIRES);
         if self.locks.contains_key(volume) {
-            return Err(format!("Another transaction is in progress for {volume}. Please try again after some time."));
+            return Err(format!(
+                "Another transaction is in progress for {volume}. Please try again after some time."
+            ));
         }
         self.locks.insert(volume.into(), (by, now));
         Ok(())

@@ -66,9 +66,11 @@ impl Manager {
         .await?;
         self.commit(op).await?;
         let commit = Commit { op: op.clone() };
-        self.ask_peers(links, &commit, |host, refused| match refused.strip_prefix("Commit failed on localhost") {
-            Some(rest) => format!("Commit failed on {host}{rest}"),
-            None => format!("Commit failed on {host}. Error: {refused}"),
+        self.ask_peers(links, &commit, |host, refused| {
+            match refused.strip_prefix("Commit failed on localhost") {
+                Some(rest) => format!("Commit failed on {host}{rest}"),
+                None => format!("Commit failed on {host}. Error: {refused}"),
+            }
         })
         .await
         .map(drop)
@@ -81,7 +83,9 @@ impl Manager {
         request: &R,
         words: impl Fn(&str, String) -> String,
     ) -> Result<Vec<(String, R::Reply)>, String> {
-        let asked = links.iter().map(|(peer, link)| async move { (peer, link.call(request, PATIENCE).await) });
+        let asked = links
+            .iter()
+            .map(|(peer, link)| async move { (peer, link.call(request, PATIENCE).await) });
         let mut replies = vec![];
         for (peer, outcome) in join_all(asked).await {
             match outcome {

@@ -23,7 +23,8 @@ pub fn accuse(shape: &Shape, gfid: Gfid, kind: Kind, missed: Kids) -> Xattrop {
 /// These missed that something of a kind (`S_IFREG`…) was made: so that contents and attributes follow its name.
 pub fn newborn(shape: &Shape, gfid: Gfid, kind: u32, missed: Kids) -> Xattrop {
     let (is_dir, is_file) = (kind == libc::S_IFDIR, kind == libc::S_IFREG);
-    let everything = Pending { data: u32::from(is_file || is_dir), metadata: 1, entry: u32::from(is_dir) };
+    let everything =
+        Pending { data: u32::from(is_file || is_dir), metadata: 1, entry: u32::from(is_dir) };
     blame(shape, gfid, missed, everything)
 }
 

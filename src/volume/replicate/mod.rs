@@ -38,7 +38,10 @@ impl Shape {
     pub fn of(volume: &Volume, set: usize) -> Self {
         let replica = volume.replica.max(1);
         let quorum = replica > 1 && options::value(volume, "cluster.quorum-type") == "auto";
-        Self { slots: (set * replica..(set + 1) * replica).map(|n| volume.client_name(n)).collect(), quorum }
+        Self {
+            slots: (set * replica..(set + 1) * replica).map(|n| volume.client_name(n)).collect(),
+            quorum,
+        }
     }
 
     pub fn count(&self) -> usize {

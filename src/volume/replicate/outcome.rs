@@ -15,7 +15,12 @@ pub enum Verdict {
 /// Judges the answers: one place a brick; `None`: it was not asked, being away. `good`: the copies that nobody accuses; a change
 /// that reached only stale ones would make copies accuse each other.
 pub fn verdict(shape: &Shape, answers: &[Option<Result<(), i32>>], good: Kids) -> Verdict {
-    let on: Kids = answers.iter().enumerate().filter(|(_, a)| matches!(a, Some(Ok(())))).map(|(i, _)| i).collect();
+    let on: Kids = answers
+        .iter()
+        .enumerate()
+        .filter(|(_, a)| matches!(a, Some(Ok(()))))
+        .map(|(i, _)| i)
+        .collect();
     if !(on & good).is_empty() && shape.suffices(on) {
         return Verdict::Done { on };
     }
@@ -48,6 +53,10 @@ mod tests {
         let doubt = Verdict::Doubtful { on: on(&[1]) };
         assert_eq!(verdict(&shape(3), &[gone, ok, None], all), doubt);
         let stale = Verdict::Doubtful { on: on(&[0, 1]) };
-        assert_eq!(verdict(&shape(3), &[ok, ok, gone], on(&[2])), stale, "only stale copies took it");
+        assert_eq!(
+            verdict(&shape(3), &[ok, ok, gone], on(&[2])),
+            stale,
+            "only stale copies took it"
+        );
     }
 }

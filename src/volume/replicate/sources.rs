@@ -19,12 +19,21 @@ impl Blames {
     pub fn new<'a>(shape: &Shape, copies: impl IntoIterator<Item = Option<&'a Inode>>) -> Self {
         let copies: Vec<Option<&Inode>> = copies.into_iter().collect();
         let slot = |copy: Option<&Inode>, name: &str| {
-            copy.and_then(|c| c.blame.iter().find(|(n, _)| n == name)).map_or(Pending::default(), |(_, p)| *p)
+            copy.and_then(|c| c.blame.iter().find(|(n, _)| n == name))
+                .map_or(Pending::default(), |(_, p)| *p)
         };
         Self {
-            of: copies.iter().map(|c| shape.slots.iter().map(|name| slot(*c, name)).collect()).collect(),
+            of: copies
+                .iter()
+                .map(|c| shape.slots.iter().map(|name| slot(*c, name)).collect())
+                .collect(),
             dirty: copies.iter().map(|c| slot(*c, "dirty")).collect(),
-            present: copies.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect(),
+            present: copies
+                .iter()
+                .enumerate()
+                .filter(|(_, c)| c.is_some())
+                .map(|(i, _)| i)
+                .collect(),
         }
     }
 
@@ -50,7 +59,9 @@ impl Blames {
     /// Copies that a trustworthy one accuses. Copies that are away may be among them.
     pub fn accused(&self, kind: Kind) -> Kids {
         let witnesses = self.present - self.self_accused(kind);
-        let by = |i: usize| (0..self.of.len()).filter(move |j| *j != i && self.pending(i, *j).get(kind) > 0);
+        let by = |i: usize| {
+            (0..self.of.len()).filter(move |j| *j != i && self.pending(i, *j).get(kind) > 0)
+        };
         witnesses.iter().flat_map(by).collect::<Kids>() | self.self_accused(kind)
     }
 
@@ -70,13 +81,16 @@ impl Blames {
 
     /// Whether every copy that answered is accused by another one that answered.
     pub fn is_split(&self, kind: Kind) -> bool {
-        let accused = |j: usize| self.present.iter().any(|i| i != j && self.pending(i, j).get(kind) > 0);
+        let accused =
+            |j: usize| self.present.iter().any(|i| i != j && self.pending(i, j).get(kind) > 0);
         self.present.count() > 1 && self.present.iter().all(accused)
     }
 
     /// Whether anything needs healing: somebody is accused, or something was begun and not ended.
     pub fn is_clean(&self) -> bool {
-        let zero = |i: usize| self.dirty(i).is_zero() && (0..self.of.len()).all(|j| self.pending(i, j).is_zero());
+        let zero = |i: usize| {
+            self.dirty(i).is_zero() && (0..self.of.len()).all(|j| self.pending(i, j).is_zero())
+        };
         self.present.iter().all(zero)
     }
 
@@ -98,7 +112,8 @@ pub(crate) mod tests {
     /// Dirty alone makes no copy unreadable.
     #[test]
     fn dirty_copies_may_be_read() {
-        let dirty = Inode { blame: vec![("dirty".into(), Pending::of(Kind::Data, 1))], ..Inode::default() };
+        let dirty =
+            Inode { blame: vec![("dirty".into(), Pending::of(Kind::Data, 1))], ..Inode::default() };
         let blames = Blames::new(&shape(3), [Some(&dirty), Some(&dirty), None]);
         assert_eq!(blames.readable(Kind::Data), Ok(Kids::first(2)));
         assert!(!blames.is_clean());

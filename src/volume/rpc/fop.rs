@@ -169,7 +169,9 @@ impl Fop {
             Self::Statfs => "STATFS",
             Self::Close { .. } => "RELEASE",
             Self::Xattrop(_) => "XATTROP",
-            Self::Lock { lock, .. } | Self::Unlock { lock } if lock.domain == Domain::Entry => "ENTRYLK",
+            Self::Lock { lock, .. } | Self::Unlock { lock } if lock.domain == Domain::Entry => {
+                "ENTRYLK"
+            }
             Self::Lock { .. } | Self::Unlock { .. } => "INODELK",
             Self::Index { .. } => "READDIR",
             Self::Checksum { .. } => "RCHECKSUM",
@@ -180,10 +182,14 @@ impl Fop {
     pub fn kind(&self) -> Option<Kind> {
         match self {
             Self::Write { .. } | Self::Truncate { .. } => Some(Kind::Data),
-            Self::Setattr { .. } | Self::Setxattr { .. } | Self::Removexattr { .. } => Some(Kind::Metadata),
-            Self::Make { .. } | Self::Link { .. } | Self::Unlink { .. } | Self::Rmdir { .. } | Self::Rename { .. } => {
-                Some(Kind::Entry)
+            Self::Setattr { .. } | Self::Setxattr { .. } | Self::Removexattr { .. } => {
+                Some(Kind::Metadata)
             }
+            Self::Make { .. }
+            | Self::Link { .. }
+            | Self::Unlink { .. }
+            | Self::Rmdir { .. }
+            | Self::Rename { .. } => Some(Kind::Entry),
             _ => None,
         }
     }

@@ -29,7 +29,12 @@ pub struct Glass {
 
 impl Glass {
     /// Starts the program as a person does, with a state directory of its own.
-    pub fn open(state: &Path, labs: Option<&Path>, lang: Lang, (columns, rows): (u16, u16)) -> Result<Self, String> {
+    pub fn open(
+        state: &Path,
+        labs: Option<&Path>,
+        lang: Lang,
+        (columns, rows): (u16, u16),
+    ) -> Result<Self, String> {
         let set = |name: &str, path: &Path| [name.as_ref(), path.as_os_str()].join("=".as_ref());
         let locale = if lang == Lang::ZhCn { "LC_ALL=zh_CN.UTF-8" } else { "LC_ALL=C.UTF-8" };
         let exe = std::env::current_exe().map_err(|e| e.to_string())?;
@@ -59,7 +64,8 @@ impl Glass {
 
     /// Ends the program with SIGKILL.
     pub fn kill(&self) {
-        let process = self.pty.process().and_then(|pid| i32::try_from(pid).ok()).filter(|pid| *pid > 1);
+        let process =
+            self.pty.process().and_then(|pid| i32::try_from(pid).ok()).filter(|pid| *pid > 1);
         process.into_iter().for_each(|pid| {
             let _ = kill(Pid::from_raw(pid), Signal::SIGKILL);
         });
@@ -91,7 +97,9 @@ impl Glass {
 
     /// A row's characters in these columns.
     fn row(&self, y: u16, columns: std::ops::Range<u16>) -> String {
-        let cells = columns.filter_map(|x| self.parser.screen().cell(y, x)).filter(|c| !c.is_wide_continuation());
+        let cells = columns
+            .filter_map(|x| self.parser.screen().cell(y, x))
+            .filter(|c| !c.is_wide_continuation());
         cells.map(|cell| if cell.has_contents() { cell.contents() } else { " " }).collect()
     }
 
@@ -110,7 +118,8 @@ impl Glass {
     /// How far below the chosen lab this one stands in the list.
     pub fn below(&self, title: &str) -> Option<isize> {
         let contents = self.contents();
-        let row = |start: &str| contents.lines().position(|line| line.trim_start().starts_with(start));
+        let row =
+            |start: &str| contents.lines().position(|line| line.trim_start().starts_with(start));
         let wanted = row(title).or_else(|| row(&format!("▸ {title}")))?;
         Some(wanted.cast_signed() - row("▸ ")?.cast_signed())
     }
@@ -125,7 +134,9 @@ impl Glass {
     pub fn asks(&self, question: &QuestionLine) -> bool {
         // A number that is its own digit stands there once.
         let rest = |text: &'_ str, digit| {
-            text.strip_prefix(digit).filter(|rest| !rest.starts_with(char::is_numeric)).map(str::to_owned)
+            text.strip_prefix(digit)
+                .filter(|rest| !rest.starts_with(char::is_numeric))
+                .map(str::to_owned)
         };
         let choice = |((_, text), digit): (&(String, String), char)| {
             format!("{digit}{}", rest(text, digit).unwrap_or_else(|| text.clone()))
@@ -134,7 +145,9 @@ impl Glass {
         // Between the two may stand that the last answer was wrong, which bears a cross.
         let guide = squeezed(&self.guide().concat()).replace('✗', "");
         let choices = squeezed(&choices.collect::<String>());
-        guide.split_once(&squeezed(&question.ask)).is_some_and(|(_, below)| below.contains(&choices))
+        guide
+            .split_once(&squeezed(&question.ask))
+            .is_some_and(|(_, below)| below.contains(&choices))
     }
 
     /// What Tab would take.

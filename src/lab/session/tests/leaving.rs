@@ -31,7 +31,10 @@ fn a_step_that_was_left_goes_on() {
     play.until("acting", |view| view.phase == Phase::Acting);
     let lines = ["lab kill n1", "lab start n1"];
     for line in lines {
-        play.fake.tell("shell", &format!(r#"{{"typed":{{"line":"{line}","folder":"/","status":0,"output":""}}}}"#));
+        play.fake.tell(
+            "shell",
+            &format!(r#"{{"typed":{{"line":"{line}","folder":"/","status":0,"output":""}}}}"#),
+        );
     }
     let are_done = |view: &View| view.record.steps["one"].typed.len() == 2;
     play.until("typed", are_done);
@@ -40,7 +43,10 @@ fn a_step_that_was_left_goes_on() {
     play.until("still typed", |view| view.phase == Phase::Acting && are_done(view));
     play.asks("SET tea 1");
     play.fake.happen("keeper", What::Closed);
-    play.fake.happen("keeper", What::Returned { lost: [("mount:/m".to_owned(), "no".to_owned())].into() });
+    play.fake.happen(
+        "keeper",
+        What::Returned { lost: [("mount:/m".to_owned(), "no".to_owned())].into() },
+    );
     (play.session, play.news) = Play::session(&play.folder, &play.fake);
     let view = play.until("acting", |view| view.phase == Phase::Acting);
     assert!(
@@ -49,7 +55,11 @@ fn a_step_that_was_left_goes_on() {
         view.returned(Lang::En)
     );
     let view = play.check();
-    assert!(matches!(&view.probes[0], Probe::Found(finding) if finding.passed), "it was asked: {:?}", view.probes);
+    assert!(
+        matches!(&view.probes[0], Probe::Found(finding) if finding.passed),
+        "it was asked: {:?}",
+        view.probes
+    );
     assert_eq!(play.fake.commands(), done, "nothing was set up");
     // Of who was killed while it was set up all is typed again; if that goes wrong it is told that it is lost.
     for said in ["**anew**", "typed again"] {
@@ -58,7 +68,9 @@ fn a_step_that_was_left_goes_on() {
         (play.session, play.news) = Play::session(&play.folder, &play.fake);
         play.until(said, |view| view.returned(Lang::En).is_some_and(|told| told.contains(said)));
         for line in lines {
-            let whole = format!("unset {UNSEEN}; cd \n{line}\nended=$?\nprintf '\\036%s' \"$PWD\"; exit $ended");
+            let whole = format!(
+                "unset {UNSEEN}; cd \n{line}\nended=$?\nprintf '\\036%s' \"$PWD\"; exit $ended"
+            );
             play.fake.shells(&whole, "", 0);
         }
     }
@@ -70,7 +82,9 @@ fn a_world_that_was_closed_twice_has_its_leader() {
     let mut play = Play::open();
     play.until("acting", |view| view.phase == Phase::Acting);
     let fake = play.fake.clone();
-    let is = |role: &str| fake.tell("n1", &format!(r#"{{"raft":{{"state":{{"term":2,"role":"{role}","why":""}}}}}}"#));
+    let is = |role: &str| {
+        fake.tell("n1", &format!(r#"{{"raft":{{"state":{{"term":2,"role":"{role}","why":""}}}}}}"#))
+    };
     fake.happen("keeper", What::Closed);
     is("follower");
     fake.happen("keeper", What::Closed);
@@ -89,11 +103,21 @@ fn a_world_that_was_closed_twice_has_its_leader() {
 fn who_led_when_the_world_was_closed_leads_again() {
     let mut play = Play::open();
     play.until("acting", |view| view.phase == Phase::Acting);
-    let rounds = [("follower", false, "goes on"), ("follower", true, "**anew**"), ("leader", false, "**anew**")];
+    let rounds = [
+        ("follower", false, "goes on"),
+        ("follower", true, "**anew**"),
+        ("leader", false, "**anew**"),
+    ];
     for (role, held, said) in rounds {
         let rule = format!(r#"{{"held":{held}}}"#);
-        play.fake.tell("keeper", &format!(r#"{{"link":{{"rule":{{"from":"n1","to":"n2","rule":{rule}}}}}}}"#));
-        play.fake.tell("n2", &format!(r#"{{"raft":{{"state":{{"term":2,"role":"{role}","why":""}}}}}}"#));
+        play.fake.tell(
+            "keeper",
+            &format!(r#"{{"link":{{"rule":{{"from":"n1","to":"n2","rule":{rule}}}}}}}"#),
+        );
+        play.fake.tell(
+            "n2",
+            &format!(r#"{{"raft":{{"state":{{"term":2,"role":"{role}","why":""}}}}}}"#),
+        );
         let before = play.fake.commands().len();
         play.fake.happen("keeper", What::Closed);
         (play.session, play.news) = Play::session(&play.folder, &play.fake);

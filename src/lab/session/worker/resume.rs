@@ -13,7 +13,8 @@ impl Worker {
     /// Goes on with a step that was left after it had begun: nothing is set up, and what happened since it began counts, as far
     /// back as the journal goes. False if that cannot be: it was being set up, began in another world, or needs what is lost.
     pub(super) fn go_on(&mut self) -> bool {
-        let StepRecord { begun: Some((seq, at)), typed: done, .. } = self.progress.step(&self.id()) else {
+        let StepRecord { begun: Some((seq, at)), typed: done, .. } = self.progress.step(&self.id())
+        else {
             return false;
         };
         match self.stage.recall(seq) {
@@ -32,7 +33,10 @@ impl Worker {
         let typed = self.progress.step(&self.id()).typed.into_iter();
         self.note_typed(typed.filter(|line| !lines[*line].looks || done.contains(line)).collect());
         // What has had no effect by now was typed before its turn, unless it was known to be done.
-        self.facts = (0..).zip(&lines).map(|(i, line)| Some(!done.contains(&i) || line.leads_to().is_some())).collect();
+        self.facts = (0..)
+            .zip(&lines)
+            .map(|(i, line)| Some(!done.contains(&i) || line.leads_to().is_some()))
+            .collect();
         let context = self.context();
         self.judge(&context, true);
         let kept = self.progress.step(&self.id());
@@ -46,8 +50,12 @@ impl Worker {
             return false;
         }
         // Who has done nothing since it began anew may not have read that.
-        if was_closed && !(kept.typed.is_empty() && kept.returned.is_some_and(|told| told.key == "returned.anew")) {
-            self.progress.note(&self.id(), |record| record.returned = Some(returned(&context.world)));
+        if was_closed
+            && !(kept.typed.is_empty()
+                && kept.returned.is_some_and(|told| told.key == "returned.anew"))
+        {
+            self.progress
+                .note(&self.id(), |record| record.returned = Some(returned(&context.world)));
         }
         self.phase(Phase::Acting);
         true
@@ -57,7 +65,10 @@ impl Worker {
     pub(super) fn redo(&mut self, done: BTreeSet<usize>) -> bool {
         let step = self.view.step().clone();
         let lines = &step.lines[..(0..).take_while(|line| done.contains(line)).count()];
-        if self.view.phase != Phase::Acting || lines.is_empty() || lines.iter().any(|line| line.leads_to().is_some()) {
+        if self.view.phase != Phase::Acting
+            || lines.is_empty()
+            || lines.iter().any(|line| line.leads_to().is_some())
+        {
             return false;
         }
         let begun = self.progress.step(&step.id).begun;

@@ -58,10 +58,13 @@ impl Worker {
         let before = self.progress.step(&self.id());
         let had_passed = before.passed_at.is_some();
         let again = before.state.is_done();
-        let result = |probe: &Probe| if let Probe::Found(result) = probe { Some(result.clone()) } else { None };
+        let result = |probe: &Probe| {
+            if let Probe::Found(result) = probe { Some(result.clone()) } else { None }
+        };
         let found = self.view.probes.iter().filter_map(result).collect();
         self.progress.note(&self.id(), |record| {
-            record.state = if record.state.is_shown() && !had_passed { State::Shown } else { State::Passed };
+            record.state =
+                if record.state.is_shown() && !had_passed { State::Shown } else { State::Passed };
             (record.found, record.returned) = (found, None);
             if !again {
                 record.passed_at = Some(progress::now());
@@ -73,7 +76,14 @@ impl Worker {
         if !(again || had_passed) {
             // The disks are read for it, and nobody waits for that.
             let (record, seed) = (self.progress.step(&self.id()), self.progress.seed);
-            self.progress.keep(&Page::of(context, heard, &self.view.lab, self.view.step(), record, seed));
+            self.progress.keep(&Page::of(
+                context,
+                heard,
+                &self.view.lab,
+                self.view.step(),
+                record,
+                seed,
+            ));
             self.publish();
         }
     }
@@ -82,7 +92,8 @@ impl Worker {
     fn fail(&mut self) {
         if !self.view.is_told_for_good() {
             self.view.mistake = None;
-            let told = self.view.has_reason().then(|| self.view.step().mistake(&self.context(), false));
+            let told =
+                self.view.has_reason().then(|| self.view.step().mistake(&self.context(), false));
             self.view.mistake = told.flatten();
         }
         self.phase(Phase::Acting);

@@ -15,7 +15,8 @@ use crate::world::{Event, What};
 /// What happened, in the person's language, and how to paint it.
 pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
     let say = |id: &str, blanks: &[(&str, &str)]| {
-        let blanks: Vec<_> = blanks.iter().map(|(k, v)| (*k, FluentValue::from((*v).to_owned()))).collect();
+        let blanks: Vec<_> =
+            blanks.iter().map(|(k, v)| (*k, FluentValue::from((*v).to_owned()))).collect();
         texts.with(id, &blanks)
     };
     match &event.what {
@@ -25,29 +26,43 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
             let lost: Vec<_> = lost.iter().map(|(name, why)| format!("{name} ({why})")).collect();
             (Paint::Bad, say("ev-returned-without", &[("lost", &lost.join(", "))]))
         }
-        What::Command { text, by, refused: None } => (Paint::Bright, say("ev-command", &[("text", text), ("by", by)])),
-        What::Command { text, by, refused: Some(why) } => {
-            (Paint::Bad, say("ev-refused", &[("text", text), ("by", by), ("why", &texts.of_english(why))]))
+        What::Command { text, by, refused: None } => {
+            (Paint::Bright, say("ev-command", &[("text", text), ("by", by)]))
         }
+        What::Command { text, by, refused: Some(why) } => (
+            Paint::Bad,
+            say("ev-refused", &[("text", text), ("by", by), ("why", &texts.of_english(why))]),
+        ),
         What::Typed { line, status: 0, .. } => (Paint::Bright, line.clone()),
-        What::Typed { line, status, .. } => {
-            (Paint::Bright, say("ev-typed-failed", &[("line", line), ("status", &status.to_string())]))
-        }
+        What::Typed { line, status, .. } => (
+            Paint::Bright,
+            say("ev-typed-failed", &[("line", line), ("status", &status.to_string())]),
+        ),
         What::Clock { frozen: true, .. } => (Paint::Bright, say("ev-frozen", &[])),
-        What::Clock { speed, .. } => (Paint::Bright, say("ev-speed", &[("speed", &speed.to_string())])),
+        What::Clock { speed, .. } => {
+            (Paint::Bright, say("ev-speed", &[("speed", &speed.to_string())]))
+        }
         // Who was not killed and did not fail has simply ended.
         What::Process(Process::Ended { how }) => {
             let bad = how.contains("killed") || (how.contains("exited") && !how.ends_with(" 0"));
             (if bad { Paint::Bad } else { Paint::Dim }, ended(&say, how))
         }
-        What::Link(Link::Sent(m)) => (Paint::Text, format!("{} -> {}  {}  {}", m.from, m.to, m.kind, m.note)),
+        What::Link(Link::Sent(m)) => {
+            (Paint::Text, format!("{} -> {}  {}  {}", m.from, m.to, m.kind, m.note))
+        }
         What::Link(Link::Rule { from, to, rule }) => {
             (Paint::Bright, format!("{from} -> {to}  {}", self::rule(&say, rule)))
         }
         What::Lost { count } => (Paint::Bright, say("ev-lost", &[("count", &count.to_string())])),
-        What::Raft(happening) => raft(texts, &say, happening).unwrap_or_else(|| by_name(texts, &event.what)),
-        What::Volume(happening) => volume(&say, happening).unwrap_or_else(|| by_name(texts, &event.what)),
-        What::Container(ContainerEvent::State { state, .. }) => (Paint::Text, container_state(texts, state)),
+        What::Raft(happening) => {
+            raft(texts, &say, happening).unwrap_or_else(|| by_name(texts, &event.what))
+        }
+        What::Volume(happening) => {
+            volume(&say, happening).unwrap_or_else(|| by_name(texts, &event.what))
+        }
+        What::Container(ContainerEvent::State { state, .. }) => {
+            (Paint::Text, container_state(texts, state))
+        }
         other => by_name(texts, other),
     }
 }
@@ -65,13 +80,18 @@ fn by_name(texts: &Texts, what: &What) -> (Paint, String) {
     let found = value.as_object().and_then(|o| o.iter().next()).and_then(|(part, inner)| {
         let (name, fields) = match inner {
             Value::String(name) => (name, None),
-            Value::Object(map) => map.iter().next().map(|(name, fields)| (name, fields.as_object()))?,
+            Value::Object(map) => {
+                map.iter().next().map(|(name, fields)| (name, fields.as_object()))?
+            }
             _ => return None,
         };
         let id = format!("ev-{part}-{}", name.replace('_', "-"));
         texts.find(&id)?;
-        let blanks: Vec<(&str, FluentValue<'_>)> =
-            fields.into_iter().flatten().map(|(k, v)| (k.as_str(), FluentValue::from(word(k, v)))).collect();
+        let blanks: Vec<(&str, FluentValue<'_>)> = fields
+            .into_iter()
+            .flatten()
+            .map(|(k, v)| (k.as_str(), FluentValue::from(word(k, v))))
+            .collect();
         let paint = match name.as_str() {
             "split_brain" | "aborting" | "truncated" | "refused" | "dropped" => Paint::Bad,
             "committed" | "applied" | "started" | "resumed" => Paint::Good,
@@ -86,7 +106,9 @@ fn by_name(texts: &Texts, what: &What) -> (Paint, String) {
 /// The rule of the Raft paper by which it happened, if it did by one.
 pub fn paper(texts: &Texts, event: &Event) -> Option<String> {
     let rule = match &event.what {
-        What::Raft(RaftEvent::State { why, .. } | RaftEvent::Vote { granted: false, why, .. }) => why,
+        What::Raft(RaftEvent::State { why, .. } | RaftEvent::Vote { granted: false, why, .. }) => {
+            why
+        }
         What::Raft(RaftEvent::Vote { .. }) => "voted",
         What::Raft(RaftEvent::Refused { .. }) => "refused",
         What::Raft(RaftEvent::Truncated { .. }) => "truncated",
@@ -101,7 +123,9 @@ fn word(field: &str, value: &Value) -> String {
     match value {
         Value::Number(bytes) if field == "bytes" => size(bytes.as_u64().unwrap_or(0)),
         Value::String(text) => text.clone(),
-        Value::Array(list) => list.iter().map(|item| word(field, item)).collect::<Vec<_>>().join(" "),
+        Value::Array(list) => {
+            list.iter().map(|item| word(field, item)).collect::<Vec<_>>().join(" ")
+        }
         Value::Null => "-".into(),
         other => other.to_string(),
     }
@@ -111,7 +135,10 @@ type Say<'a> = dyn Fn(&str, &[(&str, &str)]) -> String + 'a;
 
 /// The plain value, for happenings that have no words here.
 fn raw(what: &What) -> String {
-    serde_json::to_string(what).unwrap_or_default().replace(['"', '{', '}'], "").replace([':', ','], " ")
+    serde_json::to_string(what)
+        .unwrap_or_default()
+        .replace(['"', '{', '}'], "")
+        .replace([':', ','], " ")
 }
 
 /// How a process ended; of one that another process started nobody knows.
@@ -148,7 +175,11 @@ pub fn rule(say: &Say<'_>, rule: &LinkRule) -> String {
     if rule.held {
         words.push(say("rule-held", &[]));
     }
-    for (id, n) in [("rule-delay", rule.delay_ms), ("rule-loss", rule.loss.into()), ("rule-dup", rule.dup.into())] {
+    for (id, n) in [
+        ("rule-delay", rule.delay_ms),
+        ("rule-loss", rule.loss.into()),
+        ("rule-dup", rule.dup.into()),
+    ] {
         if n > 0 {
             words.push(say(id, &[("n", &n.to_string())]));
         }
@@ -172,27 +203,34 @@ fn raft(texts: &Texts, say: &Say<'_>, happening: &RaftEvent) -> Option<(Paint, S
             };
             (
                 Paint::Lit(*term),
-                say("ev-state", &[("role", &texts.get(role)), ("term", &n(term)), ("why", &why(reason))]),
+                say(
+                    "ev-state",
+                    &[("role", &texts.get(role)), ("term", &n(term)), ("why", &why(reason))],
+                ),
             )
         }
         RaftEvent::Vote { term, candidate, granted: true, .. } => {
             (Paint::Good, say("ev-vote", &[("term", &n(term)), ("candidate", candidate)]))
         }
         RaftEvent::Vote { term, candidate, why: reason, .. } => {
-            let blanks = [("term", n(term)), ("candidate", candidate.clone()), ("why", why(reason))];
+            let blanks =
+                [("term", n(term)), ("candidate", candidate.clone()), ("why", why(reason))];
             (Paint::Bad, say("ev-no-vote", &blanks.each_ref().map(|(k, v)| (*k, v.as_str()))))
         }
         RaftEvent::Votes { from } => {
             let names: Vec<&str> = from.iter().map(String::as_str).collect();
             (Paint::Good, say("ev-votes", &[("names", &texts.list(&names))]))
         }
-        RaftEvent::Appended { entries } => (Paint::Text, say("ev-appended", &[("entries", &listed(entries))])),
+        RaftEvent::Appended { entries } => {
+            (Paint::Text, say("ev-appended", &[("entries", &listed(entries))]))
+        }
         RaftEvent::Asked { request, text, forwarded_to: None } => {
             (Paint::Bright, say("ev-asked", &[("request", request), ("text", text)]))
         }
-        RaftEvent::Asked { request, text, forwarded_to: Some(to) } => {
-            (Paint::Bright, say("ev-forwarded", &[("request", request), ("text", text), ("to", to)]))
-        }
+        RaftEvent::Asked { request, text, forwarded_to: Some(to) } => (
+            Paint::Bright,
+            say("ev-forwarded", &[("request", request), ("text", text), ("to", to)]),
+        ),
         _ => return None,
     })
 }

@@ -19,11 +19,18 @@ pub fn asks(scene: &Scene<'_>) -> bool {
 
 /// The rows; none where there is nothing to ask and to tell, and in the past.
 pub fn rows(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
-    let (Some(hall), Some(lesson), false) = (&scene.ui.hall, &scene.ui.lesson, scene.past) else { return Vec::new() };
+    let (Some(hall), Some(lesson), false) = (&scene.ui.hall, &scene.ui.lesson, scene.past) else {
+        return Vec::new();
+    };
     let mut page = Page { scene, width, lines: Vec::new() };
-    let told = lesson.questions(scene.ui.texts.lang()).into_iter().find(|q| hall.told.as_ref() == Some(&q.id));
+    let told = lesson
+        .questions(scene.ui.texts.lang())
+        .into_iter()
+        .find(|q| hall.told.as_ref() == Some(&q.id));
     // What stands in the script's way is said, so that one can mend it.
-    if lesson.has_reason() && matches!(scene.ui.next(scene.world), Some(Next::Wish(Wish::Skip | Wish::Undo))) {
+    if lesson.has_reason()
+        && matches!(scene.ui.next(scene.world), Some(Next::Wish(Wish::Skip | Wish::Undo)))
+    {
         page.reason(lesson);
         return page.lines;
     }
@@ -39,7 +46,9 @@ pub fn rows(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
             }
         }
         (None, Some(question)) => page.question_in_rows(&question),
-        _ if lesson.phase == Phase::Passed && scene.ui.is_last_step() => page.text(Paint::Good, &scene.tr("hall-over")),
+        _ if lesson.phase == Phase::Passed && scene.ui.is_last_step() => {
+            page.text(Paint::Good, &scene.tr("hall-over"))
+        }
         _ => page.phase(&lesson.phase),
     }
     page.lines

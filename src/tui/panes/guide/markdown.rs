@@ -46,12 +46,17 @@ pub fn behind(word: Span<'static>, text: &str, theme: &Theme, width: usize) -> V
             lines.extend(command(code.trim(), Turn::Later, theme, width));
         } else {
             // A command with which a paragraph ends has rows of its own, if it does not fit or a full stop would be copied with it.
-            let ends = |last: &mut Span<'_>| last.style.add_modifier.contains(CODE) && last.content.contains(' ');
+            let ends = |last: &mut Span<'_>| {
+                last.style.add_modifier.contains(CODE) && last.content.contains(' ')
+            };
             let stop = line.spans.pop_if(|last| [".", "。"].contains(&last.content.trim()));
-            let last = if stop.is_some() || line.width() > width { line.spans.pop_if(ends) } else { None };
+            let last =
+                if stop.is_some() || line.width() > width { line.spans.pop_if(ends) } else { None };
             line.spans.extend(stop.filter(|_| last.is_none()));
             lines.extend(wrap(&own(line, width), width));
-            lines.extend(last.iter().flat_map(|last| command(&last.content, Turn::Later, theme, width)));
+            lines.extend(
+                last.iter().flat_map(|last| command(&last.content, Turn::Later, theme, width)),
+            );
         }
     }
     lines.dedup_by(|a, b| a.width() == 0 && b.width() == 0);
@@ -65,7 +70,8 @@ pub fn command(line: &str, turn: Turn, theme: &Theme, width: usize) -> Vec<Line<
         Turn::Next => ("▸", Paint::Bright),
         Turn::Later => (" ", Paint::Text),
     };
-    let bold = |style: Style| if turn == Turn::Next { style.add_modifier(Modifier::BOLD) } else { style };
+    let bold =
+        |style: Style| if turn == Turn::Next { style.add_modifier(Modifier::BOLD) } else { style };
     let rows = broken(line, width.saturating_sub(3), width);
     let last = rows.len() - 1;
     let mut lead = format!(" {mark} ");
@@ -95,8 +101,11 @@ fn broken(line: &str, first: usize, width: usize) -> Vec<String> {
         let fits = head(&rest, room.saturating_sub(1).max(1));
         let quoted = |at: usize| rest[..at].matches('\'').count() % 2 == 1;
         let after_blank = fits.rmatch_indices(' ').map(|(at, _)| at + 1).find(|at| !quoted(*at));
-        let before_mark =
-            || fits.rmatch_indices(['/', ':', ',', '=']).map(|(at, _)| at).find(|at| *at > 0 && !quoted(*at));
+        let before_mark = || {
+            fits.rmatch_indices(['/', ':', ',', '='])
+                .map(|(at, _)| at)
+                .find(|at| *at > 0 && !quoted(*at))
+        };
         // What is quoted is broken between two quotes, for a shell keeps a `\` inside them; behind a blank, for who types it in one line.
         let in_quotes = || {
             let fits = head(&rest, room.saturating_sub(2));
@@ -115,9 +124,16 @@ fn broken(line: &str, first: usize, width: usize) -> Vec<String> {
 
 /// Ends each line that is nothing but code with a hard break, so that two commands in a row stay two lines.
 fn commands_apart(text: &str) -> String {
-    let is_command =
-        |line: &str| line.len() > 2 && line.starts_with('`') && line.ends_with('`') && !line.starts_with("``");
-    text.lines().map(|line| if is_command(line.trim()) { format!("{line}  \n") } else { format!("{line}\n") }).collect()
+    let is_command = |line: &str| {
+        line.len() > 2 && line.starts_with('`') && line.ends_with('`') && !line.starts_with("``")
+    };
+    text.lines()
+        .map(
+            |line| {
+                if is_command(line.trim()) { format!("{line}  \n") } else { format!("{line}\n") }
+            },
+        )
+        .collect()
 }
 
 /// Whether a line is nothing but code: a command to type.
@@ -130,9 +146,14 @@ fn is_code(line: &Line<'_>) -> bool {
 /// own; Chinese needs none.
 fn own(line: Line<'_>, width: usize) -> Line<'static> {
     let text = |i: usize| line.spans.get(i).map_or("", |span| &span.content).chars();
-    let is_kept = |i: &usize| *i == 0 || text(*i).ne([' ']) || !joins(text(i - 1).last(), text(i + 1).next());
-    let holds = |i: usize| line.spans[i].style.add_modifier.contains(CODE) && line.spans[i].width() <= width;
-    let whole = |i: usize| text(i).map(move |c| if c == ' ' && holds(i) { HOLDS } else { c }).collect::<String>();
+    let is_kept =
+        |i: &usize| *i == 0 || text(*i).ne([' ']) || !joins(text(i - 1).last(), text(i + 1).next());
+    let holds = |i: usize| {
+        line.spans[i].style.add_modifier.contains(CODE) && line.spans[i].width() <= width
+    };
+    let whole = |i: usize| {
+        text(i).map(move |c| if c == ' ' && holds(i) { HOLDS } else { c }).collect::<String>()
+    };
     let plain = |i: usize| Span::styled(whole(i), line.spans[i].style.remove_modifier(CODE));
     let spans = (0..line.spans.len()).filter(is_kept).map(plain).collect();
     Line { spans, style: line.style.remove_modifier(CODE), alignment: line.alignment }
@@ -186,28 +207,41 @@ mod tests {
     #[test]
     fn commands_stand_apart() {
         let theme = Theme::new("dark", Depth::Full);
-        let lines = markdown("Type `x`:\n\n`redis-cli GET x`\n\n```sh\nlab log n1\n```\n", &theme, 40);
-        let text: Vec<String> = lines.iter().map(|line| line.to_string().trim_end().to_owned()).collect();
+        let lines =
+            markdown("Type `x`:\n\n`redis-cli GET x`\n\n```sh\nlab log n1\n```\n", &theme, 40);
+        let text: Vec<String> =
+            lines.iter().map(|line| line.to_string().trim_end().to_owned()).collect();
         assert_eq!(text.join("\n").trim_end(), "Type x:\n\n   redis-cli GET x\n\n   lab log n1");
         assert!(lines.iter().flat_map(|l| &l.spans).all(|s| !s.style.add_modifier.contains(CODE)));
         let chinese = markdown("用 `join 密钥 学号` 加入，\n`L` 是\n语言\nL。", &theme, 80);
         assert_eq!(chinese[0].to_string(), "用 join 密钥 学号 加入，L 是语言 L。");
-        let rows = |text| markdown(text, &theme, 16).iter().map(ToString::to_string).collect::<Vec<_>>();
-        assert_eq!(rows("Now type `rm a/b c`, and look."), ["Now type ", "rm a/b c, and ", "look."]);
-        assert_eq!(rows("Type `rm a/b`."), ["Type ", "   rm a/b       "], "nor is a full stop copied with it");
+        let rows =
+            |text| markdown(text, &theme, 16).iter().map(ToString::to_string).collect::<Vec<_>>();
+        assert_eq!(
+            rows("Now type `rm a/b c`, and look."),
+            ["Now type ", "rm a/b c, and ", "look."]
+        );
+        assert_eq!(
+            rows("Type `rm a/b`."),
+            ["Type ", "   rm a/b       "],
+            "nor is a full stop copied with it"
+        );
     }
 
     /// Whatever the width, what is copied runs: a shell takes the rows for the line that they were.
     #[test]
     fn what_is_copied_runs() {
-        let line =
-            "mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /x 'a b'";
+        let line = "mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /x 'a b'";
         for width in 12..120 {
             let rows = broken(line, width - 3, width);
             assert!(rows.iter().all(|row| row.len() <= width), "{rows:?}");
             assert_eq!(rows.join("\n").replace("\\\n", "").replace("''", ""), line);
         }
-        let long = broken("sed -i 's#^lxc.rootfs.path.*#lxc.rootfs.path = /var/lib/lxc/a/rootfs#' x", 30, 33);
+        let long = broken(
+            "sed -i 's#^lxc.rootfs.path.*#lxc.rootfs.path = /var/lib/lxc/a/rootfs#' x",
+            30,
+            33,
+        );
         assert_eq!(long[1], "'s#^lxc.rootfs.path.*#lxc.ro'\\");
         assert_eq!(long[2], "'otfs.path = '\\");
         assert_eq!(broken("lab cut n1,n2 n3,n4", 12, 15), ["lab cut \\", "n1,n2 n3,n4"]);

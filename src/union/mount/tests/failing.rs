@@ -4,7 +4,9 @@ use std::cell::Cell;
 use std::ffi::{OsStr, OsString};
 use std::os::fd::OwnedFd;
 
-use crate::union::branch::{At, Branch, Change, Entry, Errno, Key, Kind, Replace, Result, Space, Stat};
+use crate::union::branch::{
+    At, Branch, Change, Entry, Errno, Key, Kind, Replace, Result, Space, Stat,
+};
 use crate::union::mount::dir_handle::Dir;
 use crate::union::mount::disk_branch::RealBranch;
 
@@ -31,7 +33,10 @@ pub fn set_fault(fault: Option<Fault>) -> Option<Fault> {
 /// One more verb: whether it may succeed.
 fn step() -> Result<()> {
     let Some(fault) = FAULT.get() else { return Ok(()) };
-    FAULT.set((fault.after > 0 || fault.for_ever).then(|| Fault { after: fault.after.saturating_sub(1), ..fault }));
+    FAULT.set(
+        (fault.after > 0 || fault.for_ever)
+            .then(|| Fault { after: fault.after.saturating_sub(1), ..fault }),
+    );
     if fault.after > 0 { Ok(()) } else { Err(fault.errno) }
 }
 

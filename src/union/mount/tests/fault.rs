@@ -89,9 +89,15 @@ fn killed_at_any_step_nothing_is_half_visible() {
         assert_ne!(before, after, "{} does something", deed.0);
         let lower = world().branch("/1").snapshot();
         let mut steps = 0;
-        while let Some((world, _)) = struck(deed, Fault { after: steps, errno: Errno::EIO, for_ever: true }) {
+        while let Some((world, _)) =
+            struck(deed, Fault { after: steps, errno: Errno::EIO, for_ever: true })
+        {
             let seen = mounted_again(&world).snapshot();
-            assert!(seen == before || seen == after, "{}, killed after {steps} steps: {seen:#?}", deed.0);
+            assert!(
+                seen == before || seen == after,
+                "{}, killed after {steps} steps: {seen:#?}",
+                deed.0
+            );
             assert_eq!(world.branch("/1").snapshot(), lower, "the lower branch is as it was");
             steps += 1;
         }
@@ -106,10 +112,15 @@ fn what_fails_leaves_all_as_it_was_and_what_succeeds_is_done() {
         let [before, after] = before_and_after(deed);
         for errno in [Errno::ENOSPC, Errno::EROFS, Errno::EACCES] {
             let mut steps = 0;
-            while let Some((world, done)) = struck(deed, Fault { after: steps, errno, for_ever: false }) {
+            while let Some((world, done)) =
+                struck(deed, Fault { after: steps, errno, for_ever: false })
+            {
                 let hoped = if done.is_ok() { &after } else { &before };
                 if world.snapshot() != *hoped || mounted_again(&world).snapshot() != *hoped {
-                    wrong.push(format!("{}: {errno:?} after {steps} steps, answered {done:?}", deed.0));
+                    wrong.push(format!(
+                        "{}: {errno:?} after {steps} steps, answered {done:?}",
+                        deed.0
+                    ));
                 }
                 steps += 1;
             }

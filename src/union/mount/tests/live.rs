@@ -16,7 +16,11 @@ fn an_open_file_goes_on_after_its_name_is_gone_and_can_still_be_written() {
     world.unlink("/f").unwrap();
     let mut buffer = [0; 16];
     assert_eq!(world.union.read(&node, &mut buffer, 0), Ok(5));
-    assert_eq!(world.union.write(&node, b"still", 0), Ok(5), "it is copied to a file without a name");
+    assert_eq!(
+        world.union.write(&node, b"still", 0),
+        Ok(5),
+        "it is copied to a file without a name"
+    );
     assert_eq!(world.union.read(&node, &mut buffer, 0), Ok(5));
     assert_eq!(&buffer[..5], b"still");
     assert_eq!(world.branch("/1").snapshot()["/f"], "File 644 \"lower\"");
@@ -60,7 +64,8 @@ fn what_was_seen_of_a_lower_file_holds_until_the_next_change() {
     let dir = world.union.walk("/d").unwrap();
     let size = |told| {
         let listing = world.union.listing(&dir, 0, told).unwrap();
-        let (node, stat) = world.union.lookup_listed(&dir, &listing, &listing.items()[0], told).unwrap();
+        let (node, stat) =
+            world.union.lookup_listed(&dir, &listing, &listing.items()[0], told).unwrap();
         world.union.forget(node.ino, 1);
         stat.size
     };

@@ -64,6 +64,9 @@ fn a_directory_that_lies_on_a_lower_branch_is_not_renamed() {
 fn reserved_names_are_refused_and_long_ones_too() {
     let world = World::mounted(1, "br=/0", |_, _| {});
     assert_eq!(world.make("/.wh.x", New::File(0o644)), Err(Errno::EPERM));
-    assert_eq!(world.make(&format!("/{}", "x".repeat(243)), New::File(0o644)), Err(Errno::ENAMETOOLONG));
+    assert_eq!(
+        world.make(&format!("/{}", "x".repeat(243)), New::File(0o644)),
+        Err(Errno::ENAMETOOLONG)
+    );
     assert_eq!(world.make(&format!("/{}", "x".repeat(242)), New::File(0o644)), Ok(()));
 }

@@ -83,10 +83,14 @@ impl Tree for Plain {
 
 fn snap_plain(dir: &Path, at: &str, all: &mut BTreeMap<String, String>) {
     for entry in fs::read_dir(dir).unwrap().map(|entry| entry.unwrap()) {
-        let (stat, path) = (entry.metadata().unwrap(), format!("{at}/{}", entry.file_name().display()));
+        let (stat, path) =
+            (entry.metadata().unwrap(), format!("{at}/{}", entry.file_name().display()));
         let kind = Kind::of_mode(stat.mode());
-        let body =
-            if kind == Kind::File { format!("{:?}", fs::read_to_string(entry.path()).unwrap()) } else { String::new() };
+        let body = if kind == Kind::File {
+            format!("{:?}", fs::read_to_string(entry.path()).unwrap())
+        } else {
+            String::new()
+        };
         if kind == Kind::Dir {
             snap_plain(&entry.path(), &path, all);
         }

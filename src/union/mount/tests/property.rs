@@ -101,7 +101,8 @@ proptest! {
 /// Makes in the plain directory what the union showed. Parents come first in the order of paths.
 fn copy_into(plain: &Plain, path: &str, what: &str) {
     let mut words = what.splitn(3, ' ');
-    let (kind, mode) = (words.next().unwrap(), u32::from_str_radix(words.next().unwrap(), 8).unwrap());
+    let (kind, mode) =
+        (words.next().unwrap(), u32::from_str_radix(words.next().unwrap(), 8).unwrap());
     match kind {
         "Dir" => plain.make(path, New::Dir(mode)).unwrap(),
         "Symlink" => plain.make(path, New::Symlink(OsStr::new("nowhere"))).unwrap(),

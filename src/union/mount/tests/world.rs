@@ -62,7 +62,8 @@ impl World {
 
     pub(super) fn open(&self, path: &str) -> std::result::Result<Candidate<Failing>, Refused> {
         let branch = RealBranch::open(self.branch(path).0.as_os_str());
-        let branch = branch.map_err(|_| Refused::new(Errno::EINVAL, format!("no directory {path}")))?;
+        let branch =
+            branch.map_err(|_| Refused::new(Errno::EINVAL, format!("no directory {path}")))?;
         Ok(Candidate { branch: Failing(branch), path: path.to_owned() })
     }
 
@@ -99,7 +100,11 @@ impl Tree for World {
     fn rename(&self, from: &str, to: &str, replace: Replace) -> Result<()> {
         let ((one, name), (other, new)) = (self.dir_of(from)?, self.dir_of(to)?);
         self.union.lookup(&one, name)?;
-        self.union.rename(&Side { parent: &one, name }, &Side { parent: &other, name: new }, replace)
+        self.union.rename(
+            &Side { parent: &one, name },
+            &Side { parent: &other, name: new },
+            replace,
+        )
     }
     fn link(&self, from: &str, to: &str) -> Result<()> {
         let node = self.union.walk(from)?;
@@ -111,14 +116,18 @@ impl Tree for World {
     }
     fn chmod(&self, path: &str, mode: u32) -> Result<()> {
         let node = self.union.walk(path)?;
-        self.union.set_attributes(&node, &Change { mode: Some(mode), ..Change::default() }, None).map(drop)
+        self.union
+            .set_attributes(&node, &Change { mode: Some(mode), ..Change::default() }, None)
+            .map(drop)
     }
     fn truncate(&self, path: &str, size: u64) -> Result<()> {
         let node = self.union.walk(path)?;
         if node.kind != Kind::File {
             return Err(Errno::EISDIR);
         }
-        self.union.set_attributes(&node, &Change { size: Some(size), ..Change::default() }, None).map(drop)
+        self.union
+            .set_attributes(&node, &Change { size: Some(size), ..Change::default() }, None)
+            .map(drop)
     }
     fn snapshot(&self) -> BTreeMap<String, String> {
         let mut all = BTreeMap::new();
@@ -127,7 +136,12 @@ impl Tree for World {
     }
 }
 
-fn snap_union(union: &Union<Failing>, dir: &Arc<Node<Failing>>, at: &str, all: &mut BTreeMap<String, String>) {
+fn snap_union(
+    union: &Union<Failing>,
+    dir: &Arc<Node<Failing>>,
+    at: &str,
+    all: &mut BTreeMap<String, String>,
+) {
     let listing = union.listing(dir, 0, false).unwrap();
     for item in listing.items() {
         let name = listing.name(item);

@@ -52,7 +52,13 @@ impl Store {
     }
 
     /// Checksums of a file's blocks, with how many bytes each has.
-    pub fn checksums(&self, gfid: Gfid, offset: u64, block: u32, count: u32) -> Result<Vec<(u64, u32)>> {
+    pub fn checksums(
+        &self,
+        gfid: Gfid,
+        offset: u64,
+        block: u32,
+        count: u32,
+    ) -> Result<Vec<(u64, u32)>> {
         let file = self.file(gfid)?;
         let block = block.clamp(512, 1 << 20);
         let mut sums = Vec::new();
@@ -61,7 +67,10 @@ impl Store {
             if data.is_empty() {
                 break;
             }
-            sums.push((xxhash_rust::xxh64::xxh64(&data, 0), u32::try_from(data.len()).unwrap_or(block)));
+            sums.push((
+                xxhash_rust::xxh64::xxh64(&data, 0),
+                u32::try_from(data.len()).unwrap_or(block),
+            ));
         }
         Ok(sums)
     }

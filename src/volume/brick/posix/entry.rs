@@ -50,7 +50,10 @@ impl Store {
     /// A directory is made out of sight and moved to its name when it is complete.
     fn make_hidden(&self, parent: Gfid, name: &[u8], place: &DiskPath, node: &Node) -> Result<()> {
         let hidden = self.below(format!("{PRIVATE}/landfill/{}", node.gfid));
-        allow(mkdirat(&hidden.dir, &hidden.name, Mode::from_bits_truncate(node.mode)), Errno::EEXIST)?;
+        allow(
+            mkdirat(&hidden.dir, &hidden.name, Mode::from_bits_truncate(node.mode)),
+            Errno::EEXIST,
+        )?;
         self.dress(&hidden, node, &fstat(&place.dir)?)?;
         self.ensure_handle_dirs(node.gfid)?;
         self.point_handle(node.gfid, parent, name)?;
@@ -83,7 +86,8 @@ impl Store {
         }
         self.keep_open(node.gfid, file.open.clone());
         let linkto = node.xattrs.iter().find(|(key, _)| key == xattr::LINKTO.as_bytes());
-        let linkto = linkto.map(|(_, v)| String::from_utf8_lossy(v).trim_end_matches('\0').to_string());
+        let linkto =
+            linkto.map(|(_, v)| String::from_utf8_lossy(v).trim_end_matches('\0').to_string());
         Ok(Inode { gfid: node.gfid, iatt: self.iatt(&file)?, linkto, ..Inode::default() })
     }
 
@@ -98,7 +102,13 @@ impl Store {
     }
 
     /// A symbolic link or a special file, made like a file.
-    fn make_other(&self, parent: Gfid, name: &[u8], place: &DiskPath, node: &Node) -> Result<Inode> {
+    fn make_other(
+        &self,
+        parent: Gfid,
+        name: &[u8],
+        place: &DiskPath,
+        node: &Node,
+    ) -> Result<Inode> {
         let mut handle = self.handle(node.gfid);
         match self.make_at(&handle, node) {
             Err(Errno::EEXIST) => return self.name_again(parent, name, place, node.gfid),
@@ -123,7 +133,8 @@ impl Store {
         match node.mode & libc::S_IFMT {
             libc::S_IFLNK => handle.point(&node.target[..]),
             _ => {
-                let (kind, mode) = (SFlag::from_bits_truncate(node.mode), Mode::from_bits_truncate(node.mode));
+                let (kind, mode) =
+                    (SFlag::from_bits_truncate(node.mode), Mode::from_bits_truncate(node.mode));
                 mknodat(&handle.dir, &handle.name, kind, mode, node.rdev.into())
             }
         }
@@ -145,7 +156,8 @@ impl Store {
         self.raw_set(place, xattr::MDATA, &Mdata::at(node.time).encode())?;
         for (key, value) in &node.xattrs {
             match place.set_attribute(&key[..], value) {
-                Err(Errno::EPERM | Errno::EOPNOTSUPP) if kind != libc::S_IFREG && kind != libc::S_IFDIR => {}
+                Err(Errno::EPERM | Errno::EOPNOTSUPP)
+                    if kind != libc::S_IFREG && kind != libc::S_IFDIR => {}
                 other => other?,
             }
         }
@@ -153,7 +165,14 @@ impl Store {
     }
 
     /// Gives something that was put on the brick by hand its identity and handle.
-    pub(super) fn adopt(&self, parent: Gfid, name: &[u8], place: &DiskPath, stat: &FileStat, gfid: Gfid) -> Result<()> {
+    pub(super) fn adopt(
+        &self,
+        parent: Gfid,
+        name: &[u8],
+        place: &DiskPath,
+        stat: &FileStat,
+        gfid: Gfid,
+    ) -> Result<()> {
         self.raw_set(place, xattr::GFID, &gfid.0)?;
         self.ensure_handle_dirs(gfid)?;
         if stat.st_mode & libc::S_IFMT == libc::S_IFDIR {
@@ -207,7 +226,13 @@ impl Store {
     }
 
     /// Removes a name of a file; gives the file if it was its last one, and the directory's figures. `keep`: whether somebody may have it open.
-    pub fn unlink(&self, parent: Gfid, name: &[u8], keep: bool, time: Time) -> Result<(Option<Gfid>, Iatt)> {
+    pub fn unlink(
+        &self,
+        parent: Gfid,
+        name: &[u8],
+        keep: bool,
+        time: Time,
+    ) -> Result<(Option<Gfid>, Iatt)> {
         let place = self.entry(parent, name)?;
         let stat = place.stat()?;
         if stat.st_mode & libc::S_IFMT == libc::S_IFDIR {
@@ -278,14 +303,17 @@ impl Store {
         let stat = old.stat()?;
         let gfid = self.gfid_at(&old, &stat).ok_or(Errno::ENOENT)?;
         let over = new.stat().ok().map(|s| (self.gfid_at(&new, &s), s));
-        let same = over.as_ref().is_some_and(|(_, s)| (s.st_dev, s.st_ino) == (stat.st_dev, stat.st_ino));
+        let same =
+            over.as_ref().is_some_and(|(_, s)| (s.st_dev, s.st_ino) == (stat.st_dev, stat.st_ino));
         if same {
             return Ok((self.describe(&new, &stat, gfid)?, None));
         }
         old.rename(&new)?;
         let over = over.and_then(|(g, s)| g.map(|g| (g, s)));
         match &over {
-            Some((over, s)) if s.st_mode & libc::S_IFMT == libc::S_IFDIR => self.drop_dir_handle(*over)?,
+            Some((over, s)) if s.st_mode & libc::S_IFMT == libc::S_IFDIR => {
+                self.drop_dir_handle(*over)?
+            }
             Some((over, s)) if s.st_nlink <= 2 => self.drop_handle(*over, keep)?,
             Some((over, _)) => {
                 let place = self.inode(*over)?;
@@ -305,7 +333,8 @@ impl Store {
         if to != parent {
             self.touch_dir(to, time)?;
         }
-        let gone = over.filter(|(_, s)| s.st_mode & libc::S_IFMT != libc::S_IFDIR && s.st_nlink <= 2);
+        let gone =
+            over.filter(|(_, s)| s.st_mode & libc::S_IFMT != libc::S_IFDIR && s.st_nlink <= 2);
         Ok((self.describe(&new, &new.stat()?, gfid)?, gone.map(|(gfid, _)| gfid)))
     }
 
@@ -350,7 +379,12 @@ impl Store {
             let seen = raw.into_iter().filter(|e| gfid != Gfid::ROOT || !self.is_private(&e.name));
             for entry in seen {
                 let inode = if plus { self.entry_inode(&dir, &entry.name) } else { None };
-                entries.push(Entry { name: entry.name.into(), cookie: entry.cookie, kind: entry.kind, inode });
+                entries.push(Entry {
+                    name: entry.name.into(),
+                    cookie: entry.cookie,
+                    kind: entry.kind,
+                    inode,
+                });
             }
         }
         Ok(entries)

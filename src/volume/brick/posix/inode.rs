@@ -48,12 +48,17 @@ impl Store {
     fn scan_links(&self) -> Result<HashMap<u64, Gfid>> {
         let below = |path: &str| -> Result<Vec<String>> {
             let names = self.list(&self.below(path))?;
-            Ok(names.iter().map(|e| format!("{path}/{}", String::from_utf8_lossy(&e.name))).collect())
+            Ok(names
+                .iter()
+                .map(|e| format!("{path}/{}", String::from_utf8_lossy(&e.name)))
+                .collect())
         };
         let mut found = HashMap::new();
         // `.glusterfs/xx/yy/<gfid>`: what else lies there has longer names.
         for dir in below(PRIVATE)?.iter().filter(|x| x.len() == PRIVATE.len() + 3) {
-            for handle in below(dir)?.iter().map(|dir| below(dir)).collect::<Result<Vec<_>>>()?.concat() {
+            for handle in
+                below(dir)?.iter().map(|dir| below(dir)).collect::<Result<Vec<_>>>()?.concat()
+            {
                 let stat = self.below(&handle).stat()?;
                 if stat.st_mode & libc::S_IFMT != libc::S_IFREG && stat.st_nlink > 1 {
                     let gfid = handle.rsplit('/').next().and_then(Gfid::parse);
@@ -66,7 +71,9 @@ impl Store {
 
     /// A name in a directory. Something that was put there by hand gets the identity `fresh`, and a handle; ENODATA if that is nil.
     pub fn lookup(&self, parent: Gfid, name: &[u8], fresh: Gfid) -> Result<Inode> {
-        let place = self.entry(parent, name).map_err(|e| if e == Errno::EPERM { Errno::ENOENT } else { e })?;
+        let place = self
+            .entry(parent, name)
+            .map_err(|e| if e == Errno::EPERM { Errno::ENOENT } else { e })?;
         let (place, stat) = place.opened()?;
         match self.gfid_at(&place, &stat) {
             Some(gfid) => self.describe(&place, &stat, gfid),
@@ -105,7 +112,8 @@ impl Store {
                 b"glusterfs.mdata" => mdata = Mdata::decode(&value()?),
                 b"glusterfs.dht" => inode.dht = Some(value()?.into()),
                 b"glusterfs.dht.linkto" => {
-                    inode.linkto = Some(String::from_utf8_lossy(&value()?).trim_end_matches('\0').to_string());
+                    inode.linkto =
+                        Some(String::from_utf8_lossy(&value()?).trim_end_matches('\0').to_string());
                 }
                 _ => {
                     if let Some(slot) = rest.strip_prefix(b"afr.") {
@@ -134,7 +142,9 @@ impl Store {
             place.chmod(mode & 0o7777)?;
         }
         if change.atime.is_some() || change.mtime.is_some() {
-            let spec = |t: Option<Time>| t.map_or(TimeSpec::UTIME_OMIT, |t| TimeSpec::new(t.sec, t.nsec.into()));
+            let spec = |t: Option<Time>| {
+                t.map_or(TimeSpec::UTIME_OMIT, |t| TimeSpec::new(t.sec, t.nsec.into()))
+            };
             let (atime, mtime) = (spec(change.atime), spec(change.mtime));
             utimensat(&place.dir, &place.name, &atime, &mtime, UtimensatFlags::NoFollowSymlink)?;
         }

@@ -64,7 +64,13 @@ impl Store {
     /// is new.
     pub fn open(path: &Path, volume_id: Gfid) -> io::Result<Self> {
         let failed = |doing: &'static str| {
-            move |e: Errno| io::Error::other(format!("brick {}: {doing}: {}", path.display(), io::Error::from(e)))
+            move |e: Errno| {
+                io::Error::other(format!(
+                    "brick {}: {doing}: {}",
+                    path.display(),
+                    io::Error::from(e)
+                ))
+            }
         };
         let flags = libc::O_RDONLY | libc::O_DIRECTORY;
         let root_fd = sys::open_at(AT_FDCWD, path, flags, 0).map_err(failed("open"))?;
@@ -86,7 +92,9 @@ impl Store {
             let why = "it is a brick of another volume; use another directory";
             return Err(io::Error::other(format!("brick {}: {why}", path.display())));
         }
-        store.prepare().map_err(failed("prepare it (extended attributes must be allowed there)"))?;
+        store
+            .prepare()
+            .map_err(failed("prepare it (extended attributes must be allowed there)"))?;
         Ok(store)
     }
 

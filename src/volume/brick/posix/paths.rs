@@ -97,7 +97,9 @@ impl DiskPath {
 
     /// What has its attributes.
     pub fn of(&self) -> Of<'_> {
-        self.open.as_ref().map_or_else(|| Of::Name(self.dir.as_fd(), &self.name), |open| Of::File(open.as_fd()))
+        self.open
+            .as_ref()
+            .map_or_else(|| Of::Name(self.dir.as_fd(), &self.name), |open| Of::File(open.as_fd()))
     }
 
     pub fn attributes(&self) -> Result<Vec<Vec<u8>>> {
@@ -159,7 +161,9 @@ impl Store {
         }
         let handle = self.handle(gfid);
         match handle.stat() {
-            Ok(stat) if is_dir_handle(&stat) && self.dir_target(gfid).is_ok() => Ok(self.itself(self.dir(gfid)?)),
+            Ok(stat) if is_dir_handle(&stat) && self.dir_target(gfid).is_ok() => {
+                Ok(self.itself(self.dir(gfid)?))
+            }
             Ok(_) => Ok(handle),
             Err(_) => {
                 let kept = self.below(format!("{PRIVATE}/unlink/{gfid}"));
@@ -179,7 +183,9 @@ impl Store {
     /// Parent and name of a directory, as its handle tells.
     pub(super) fn dir_target(&self, gfid: Gfid) -> Result<(Gfid, Vec<u8>)> {
         let target = self.handle(gfid).target()?;
-        Gfid::from_target(&target).map(|(parent, name)| (parent, name.to_vec())).ok_or(Errno::ENOTDIR)
+        Gfid::from_target(&target)
+            .map(|(parent, name)| (parent, name.to_vec()))
+            .ok_or(Errno::ENOTDIR)
     }
 
     /// The open directory with this gfid; ENOENT, ENOTDIR.
@@ -190,7 +196,9 @@ impl Store {
         if let Some(dir) = self.dirs.lock().get(&gfid) {
             return Ok(dir.clone());
         }
-        let (parent, name) = self.dir_target(gfid).map_err(|e| if e == Errno::EINVAL { Errno::ENOTDIR } else { e })?;
+        let (parent, name) = self
+            .dir_target(gfid)
+            .map_err(|e| if e == Errno::EINVAL { Errno::ENOTDIR } else { e })?;
         let place = self.child(&self.dir(parent)?, &name)?;
         let flags = libc::O_RDONLY | libc::O_DIRECTORY | libc::O_NOFOLLOW;
         let dir = Arc::new(place.open(flags, 0)?);
@@ -215,7 +223,8 @@ impl Store {
         let flags = libc::O_NOFOLLOW | libc::O_NONBLOCK;
         let opened = place.open(libc::O_RDWR | flags, 0);
         let read_only = || place.open(libc::O_RDONLY | flags, 0);
-        let file = Arc::new(opened.or_else(|e| if e == Errno::EACCES { read_only() } else { Err(e) })?);
+        let file =
+            Arc::new(opened.or_else(|e| if e == Errno::EACCES { read_only() } else { Err(e) })?);
         self.keep_open(gfid, Some(file.clone()));
         Ok(file)
     }
@@ -288,9 +297,11 @@ impl Store {
 
     /// One of the names of a file, as its `gfid2path` attributes tell.
     fn name_of(&self, place: &DiskPath) -> Result<(Gfid, Vec<u8>)> {
-        for key in place.attributes()?.iter().filter(|k| k.starts_with(xattr::GFID2PATH.as_bytes())) {
+        for key in place.attributes()?.iter().filter(|k| k.starts_with(xattr::GFID2PATH.as_bytes()))
+        {
             let value = place.attribute(key.clone())?;
-            let parent = value.get(..36).and_then(|p| std::str::from_utf8(p).ok()).and_then(Gfid::parse);
+            let parent =
+                value.get(..36).and_then(|p| std::str::from_utf8(p).ok()).and_then(Gfid::parse);
             if let (Some(parent), Some(name)) = (parent, value.get(37..)) {
                 return Ok((parent, name.to_vec()));
             }

@@ -54,7 +54,10 @@ impl Held<'_> {
     /// The same for each of these bricks, as long as the locks hold there. One place a brick of the set.
     pub fn ask(&self, kids: Kids, fops: &[Fop], payload: &bytes::Bytes) -> Vec<Option<Answer>> {
         let on: Vec<_> = self.on.iter().filter(|(kid, _)| kids.has(*kid)).collect();
-        let calls = on.iter().map(|(kid, epoch)| Call { kid: *kid, epoch: *epoch, fops: fops.to_vec() }).collect();
+        let calls = on
+            .iter()
+            .map(|(kid, epoch)| Call { kid: *kid, epoch: *epoch, fops: fops.to_vec() })
+            .collect();
         let mut answers = vec![None; self.set.shape.count()];
         for ((kid, _), answer) in on.iter().zip(self.set.wire.exchange(calls, payload)) {
             answers[*kid] = Some(answer);
@@ -86,18 +89,22 @@ impl Set {
     /// ENOTCONN without enough bricks.
     pub fn lock(&self, locks: Vec<Lock>) -> Result<Held<'_>, i32> {
         let mut state = self.locks.state.lock();
-        let meets = |state: &State| state.taken.iter().any(|taken| locks.iter().any(|lock| lock.meets(taken)));
+        let meets = |state: &State| {
+            state.taken.iter().any(|taken| locks.iter().any(|lock| lock.meets(taken)))
+        };
         self.locks.changed.wait_while(&mut state, |state| state.paused || meets(state));
         state.taken.extend(locks.iter().cloned());
         drop(state);
-        let mut held = Held { set: self, locks, on: vec![], copies: vec![], last_word: <_>::default() };
+        let mut held =
+            Held { set: self, locks, on: vec![], copies: vec![], last_word: <_>::default() };
         self.take(&mut held);
         if self.shape.suffices(held.kids()) { Ok(held) } else { Err(libc::ENOTCONN) }
     }
 
     fn take(&self, held: &mut Held) {
         if self.shape.count() > 1 {
-            let note = if held.locks[0].domain == Domain::Entry { "way-entrylk" } else { "way-inodelk" };
+            let note =
+                if held.locks[0].domain == Domain::Entry { "way-entrylk" } else { "way-inodelk" };
             trace::step("afr", note, Vec::new);
         }
         let epochs = self.wire.epochs();
@@ -113,10 +120,16 @@ impl Set {
         let mut answers = self.wire.exchange(all(false), &<_>::default());
         if answers.iter().any(|answer| answer.results.contains(&Err(libc::EAGAIN))) {
             let unlock = |lock: &Lock| Fop::Unlock { lock: lock.clone() };
-            let back =
-                |kid: &usize| Call { kid: *kid, epoch: epochs[*kid], fops: held.locks.iter().map(unlock).collect() };
+            let back = |kid: &usize| Call {
+                kid: *kid,
+                epoch: epochs[*kid],
+                fops: held.locks.iter().map(unlock).collect(),
+            };
             self.wire.post(up.iter().map(back).collect());
-            answers = all(true).into_iter().flat_map(|call| self.wire.exchange(vec![call], &<_>::default())).collect();
+            answers = all(true)
+                .into_iter()
+                .flat_map(|call| self.wire.exchange(vec![call], &<_>::default()))
+                .collect();
         }
         let count = held.locks.len();
         let mut copies = vec![vec![None; epochs.len()]; if doubted { count } else { 0 }];

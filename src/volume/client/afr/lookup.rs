@@ -17,10 +17,15 @@ impl Set {
     pub fn lookup(&self, parent: Gfid, name: &Bytes) -> Result<Inode, i32> {
         let up = self.ready()?;
         let copies = self.ask_name(up, parent, name);
-        let absent: Kids =
-            copies.iter().enumerate().filter(|(_, c)| matches!(c, Err(libc::ENOENT))).map(|(i, _)| i).collect();
+        let absent: Kids = copies
+            .iter()
+            .enumerate()
+            .filter(|(_, c)| matches!(c, Err(libc::ENOENT)))
+            .map(|(i, _)| i)
+            .collect();
         let present: Vec<Option<&Inode>> = copies.iter().map(|c| c.as_ref().ok()).collect();
-        let has: Kids = present.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
+        let has: Kids =
+            present.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
         if has.is_empty() {
             return Err(self.nowhere(&copies, absent));
         }
@@ -43,7 +48,11 @@ impl Set {
         }
         let present: Vec<Option<&Inode>> = copies.iter().map(|c| c.as_ref().ok()).collect();
         if present.iter().flatten().next().is_none() {
-            let absent = copies.iter().enumerate().filter(|(_, c)| matches!(c, Err(libc::ENOENT))).map(|(i, _)| i);
+            let absent = copies
+                .iter()
+                .enumerate()
+                .filter(|(_, c)| matches!(c, Err(libc::ENOENT)))
+                .map(|(i, _)| i);
             return Err(self.nowhere(&copies, absent.collect()));
         }
         self.weigh(&present)
@@ -93,8 +102,10 @@ impl Set {
         if self.shape.suffices(absent) {
             return libc::ENOENT;
         }
-        let other =
-            copies.iter().filter_map(|c| c.as_ref().err()).find(|e| !matches!(**e, libc::ENOENT | libc::ENOTCONN));
+        let other = copies
+            .iter()
+            .filter_map(|c| c.as_ref().err())
+            .find(|e| !matches!(**e, libc::ENOENT | libc::ENOTCONN));
         other.copied().unwrap_or(libc::ENOTCONN)
     }
 
@@ -139,8 +150,10 @@ impl Set {
             return self.weigh(&present);
         }
         let same = |c: &Inode| identities.first().is_none_or(|g| *g == c.gfid);
-        let present: Vec<Option<&Inode>> = copies.iter().map(|c| c.as_ref().ok().filter(|c| same(c))).collect();
-        let has: Kids = present.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
+        let present: Vec<Option<&Inode>> =
+            copies.iter().map(|c| c.as_ref().ok().filter(|c| same(c))).collect();
+        let has: Kids =
+            present.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
         if self.shape.suffices(has) {
             return self.weigh(&present);
         }
@@ -194,8 +207,9 @@ impl Set {
     pub fn room(&self) -> Result<Room, i32> {
         let up = self.ready()?;
         let rooms = self.wire.ask(up, &[Fop::Statfs]);
-        let rooms =
-            rooms.iter().filter_map(|(_, a)| if let Ok(Reply::Room(room)) = a.last() { Some(*room) } else { None });
+        let rooms = rooms.iter().filter_map(|(_, a)| {
+            if let Ok(Reply::Room(room)) = a.last() { Some(*room) } else { None }
+        });
         rooms.min_by_key(|r| r.available * r.block).ok_or(libc::ENOTCONN)
     }
 }

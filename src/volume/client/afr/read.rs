@@ -14,7 +14,8 @@ impl Set {
     /// # Errors
     /// EIO in split-brain, ENOTCONN if no good copy is up, else what the brick says.
     pub fn read(&self, gfid: Gfid, offset: u64, size: u32) -> Result<Bytes, i32> {
-        self.ask_one(gfid, self.readable(gfid, Kind::Data)?, &Fop::Read { gfid, offset, size }).map(|(_, data)| data)
+        self.ask_one(gfid, self.readable(gfid, Kind::Data)?, &Fop::Read { gfid, offset, size })
+            .map(|(_, data)| data)
     }
 
     /// The target of a symbolic link, a value: whatever one good copy can tell.

@@ -64,7 +64,12 @@ impl Set {
     }
 
     /// Moves a name. Both directories are locked, in the order of their gfids.
-    pub fn rename(&self, from: (Gfid, &Bytes), to: (Gfid, &Bytes), fop: &Fop) -> Result<Reply, i32> {
+    pub fn rename(
+        &self,
+        from: (Gfid, &Bytes),
+        to: (Gfid, &Bytes),
+        fop: &Fop,
+    ) -> Result<Reply, i32> {
         let mut locks = vec![lock::name(from.0, from.1), lock::name(to.0, to.1)];
         locks.sort();
         if from.0 == to.0 {
@@ -97,10 +102,17 @@ impl Set {
     }
 
     /// Changes every copy that is locked; gives the reply of one that has it.
-    fn carry_out(&self, mut held: Held, kind: Kind, fop: &Fop, payload: &Bytes) -> Result<Reply, i32> {
+    fn carry_out(
+        &self,
+        mut held: Held,
+        kind: Kind,
+        fop: &Fop,
+        payload: &Bytes,
+    ) -> Result<Reply, i32> {
         let (good, kids) = (self.good(&held, kind)?, held.kids());
         // A write may reach some copies alone when its client dies. Of names and attributes that is noted when a copy is away.
-        let noted = kids != self.shape.all() || (fop.kind() == Some(Kind::Data) && self.shape.count() > 1);
+        let noted =
+            kids != self.shape.all() || (fop.kind() == Some(Kind::Data) && self.shape.count() > 1);
         let begun = |gfid| Fop::Xattrop(replicate::before(gfid, kind));
         let mut fops: Vec<Fop> = held.gfids().filter(|_| noted).map(begun).collect();
         let notes = fops.len();
@@ -110,8 +122,11 @@ impl Set {
         let verdict = replicate::verdict(&self.shape, &outcomes(&answers, good), good);
         self.tell_end(verdict);
         // Where nothing could be noted there is nothing to take back.
-        let noted = |kid: &usize| answers[*kid].as_ref().is_some_and(|a| notes > 0 && a.results.len() > notes);
-        let ended: Vec<Fop> = held.gfids().map(|gfid| Fop::Xattrop(replicate::after(gfid, kind))).collect();
+        let noted = |kid: &usize| {
+            answers[*kid].as_ref().is_some_and(|a| notes > 0 && a.results.len() > notes)
+        };
+        let ended: Vec<Fop> =
+            held.gfids().map(|gfid| Fop::Xattrop(replicate::after(gfid, kind))).collect();
         match verdict {
             Verdict::Done { on } => {
                 let on = self.accuse(&held, (kind, fop), on, good)?;
@@ -119,7 +134,10 @@ impl Set {
                 if notes > 0 && self.shape.count() > 1 {
                     trace::step("afr", "way-post-op", Vec::new);
                 }
-                let reply = on.iter().next().and_then(|kid| answers[kid].as_ref()?.results.get(notes)?.clone().ok());
+                let reply = on
+                    .iter()
+                    .next()
+                    .and_then(|kid| answers[kid].as_ref()?.results.get(notes)?.clone().ok());
                 reply.ok_or(libc::EIO)
             }
             Verdict::Refused(errno) => {
@@ -140,20 +158,40 @@ impl Set {
     ///
     /// # Errors
     /// ENOTCONN if they are too few.
-    fn accuse(&self, held: &Held, (kind, fop): (Kind, &Fop), mut on: Kids, good: Kids) -> Result<Kids, i32> {
+    fn accuse(
+        &self,
+        held: &Held,
+        (kind, fop): (Kind, &Fop),
+        mut on: Kids,
+        good: Kids,
+    ) -> Result<Kids, i32> {
         let mut accused = Kids::NONE;
         loop {
             let missed = self.shape.all() - on - accused;
             if missed.is_empty() {
                 return Ok(on);
             }
-            let mut marks: Vec<_> =
-                held.gfids().map(|gfid| replicate::accuse(&self.shape, gfid, kind, missed)).collect();
+            let mut marks: Vec<_> = held
+                .gfids()
+                .map(|gfid| replicate::accuse(&self.shape, gfid, kind, missed))
+                .collect();
             if let Fop::Make { node, .. } = fop {
-                marks.push(replicate::newborn(&self.shape, node.gfid, node.mode & libc::S_IFMT, missed));
+                marks.push(replicate::newborn(
+                    &self.shape,
+                    node.gfid,
+                    node.mode & libc::S_IFMT,
+                    missed,
+                ));
             }
-            let answers = held.ask(on, &marks.into_iter().map(Fop::Xattrop).collect::<Vec<_>>(), &Bytes::new());
-            on = on.iter().filter(|kid| answers[*kid].as_ref().is_some_and(|a| a.outcome().is_ok())).collect();
+            let answers = held.ask(
+                on,
+                &marks.into_iter().map(Fop::Xattrop).collect::<Vec<_>>(),
+                &Bytes::new(),
+            );
+            on = on
+                .iter()
+                .filter(|kid| answers[*kid].as_ref().is_some_and(|a| a.outcome().is_ok()))
+                .collect();
             accused = accused | missed;
             if !self.shape.suffices(on) || (on & good).is_empty() {
                 return Err(libc::ENOTCONN);
@@ -166,7 +204,12 @@ impl Set {
         if self.shape.count() > 1 {
             trace::step("afr", if noted { "way-pre-op" } else { "way-copies" }, || {
                 let (count, of) = (kids.count().to_string(), self.shape.count().to_string());
-                vec![("fop", fop.name().into()), ("count", count), ("of", of), ("on", self.slots(kids))]
+                vec![
+                    ("fop", fop.name().into()),
+                    ("count", count),
+                    ("of", of),
+                    ("on", self.slots(kids)),
+                ]
             });
         }
     }

@@ -42,7 +42,9 @@ impl Files {
                 Ok(found)
             }
             Ok(found) => Ok(self.seen(hashed.unwrap_or_default(), found)),
-            Err(libc::ENOENT) if hashed.is_some_and(|at| is_current(&layout, at, &graph)) => Err(libc::ENOENT),
+            Err(libc::ENOENT) if hashed.is_some_and(|at| is_current(&layout, at, &graph)) => {
+                Err(libc::ENOENT)
+            }
             Err(libc::ENOENT | libc::ENOTCONN) => self.everywhere(&graph, dir, name, hashed),
             Err(errno) => Err(errno),
         }
@@ -76,7 +78,13 @@ impl Files {
     }
 
     /// Asks every set; a file that is found away from its hashed set gets a link-to file there.
-    fn everywhere(&self, graph: &Graph, dir: Gfid, name: &Bytes, hashed: Option<usize>) -> Result<Inode, i32> {
+    fn everywhere(
+        &self,
+        graph: &Graph,
+        dir: Gfid,
+        name: &Bytes,
+        hashed: Option<usize>,
+    ) -> Result<Inode, i32> {
         for (i, set) in graph.sets.iter().enumerate() {
             if Some(i) == hashed {
                 continue;
@@ -115,7 +123,9 @@ impl Files {
                         _ => true,
                     };
                     // One that its own set lacks (it was made while the volume grew) is told by whichever has it, at the end.
-                    elsewhere.extend(entries.iter().filter(|e| e.kind == libc::DT_DIR && !belongs(e)).cloned());
+                    elsewhere.extend(
+                        entries.iter().filter(|e| e.kind == libc::DT_DIR && !belongs(e)).cloned(),
+                    );
                     for entry in entries.into_iter().filter(belongs) {
                         if let Some(inode) = entry.inode.as_ref().filter(|n| !n.iatt.is_dir()) {
                             self.known().places.insert(inode.gfid, i);
@@ -175,7 +185,8 @@ impl Files {
         };
         let mut made = None;
         // One that is away gets no names of it, and the directory itself when somebody looks at it later.
-        let others = (0..graph.sets.len()).filter(|i| *i != first && graph.sets[*i].ready().is_ok());
+        let others =
+            (0..graph.sets.len()).filter(|i| *i != first && graph.sets[*i].ready().is_ok());
         for i in std::iter::once(first).chain(others) {
             let mut node = node.clone();
             let range = layout.0[i].unwrap_or_default().encode();
@@ -198,7 +209,8 @@ impl Files {
         let set = self.set_of(gfid)?;
         let fop = Fop::Link { gfid, parent: dir, name: name.clone(), time: set.wire.now() };
         let linked = set.change_names(dir, name, &fop)?.inode()?;
-        let place = graph.sets.iter().position(|s| std::sync::Arc::ptr_eq(s, &set)).unwrap_or_default();
+        let place =
+            graph.sets.iter().position(|s| std::sync::Arc::ptr_eq(s, &set)).unwrap_or_default();
         let at = self.hashed(&graph, dir, name)?;
         if at != place {
             self.point(&graph, at, (dir, name), gfid, place)?;
@@ -221,7 +233,9 @@ impl Files {
         remove(place)?;
         self.known().places.remove(&gfid);
         match self.hashed(&graph, dir, name) {
-            Ok(at) if at != place => remove(at).or_else(|e| if e == libc::ENOENT { Ok(()) } else { Err(e) }),
+            Ok(at) if at != place => {
+                remove(at).or_else(|e| if e == libc::ENOENT { Ok(()) } else { Err(e) })
+            }
             _ => Ok(()),
         }
     }
@@ -266,11 +280,24 @@ impl Files {
     }
 
     /// Moves a name. Data never moves: if the new name belongs to another set, a link-to file is put there.
-    pub fn rename(&self, from: (Gfid, &Bytes), to: (Gfid, &Bytes), keep: bool) -> Result<Inode, i32> {
+    pub fn rename(
+        &self,
+        from: (Gfid, &Bytes),
+        to: (Gfid, &Bytes),
+        keep: bool,
+    ) -> Result<Inode, i32> {
         let graph = self.graph();
-        let fop =
-            |time| Fop::Rename { parent: from.0, name: from.1.clone(), to: to.0, newname: to.1.clone(), keep, time };
-        let on = |i: usize| graph.sets[i].rename(from, to, &fop(graph.sets[i].wire.now())).and_then(Reply::inode);
+        let fop = |time| Fop::Rename {
+            parent: from.0,
+            name: from.1.clone(),
+            to: to.0,
+            newname: to.1.clone(),
+            keep,
+            time,
+        };
+        let on = |i: usize| {
+            graph.sets[i].rename(from, to, &fop(graph.sets[i].wire.now())).and_then(Reply::inode)
+        };
         if graph.sets.len() == 1 {
             return on(0);
         }
@@ -281,10 +308,13 @@ impl Files {
         }
         let place = self.place_of(&graph, moved.gfid)?;
         let over_at = over.as_ref().and_then(|o| self.place_of(&graph, o.gfid).ok());
-        let (old_at, new_at) = (self.hashed(&graph, from.0, from.1)?, self.hashed(&graph, to.0, to.1)?);
+        let (old_at, new_at) =
+            (self.hashed(&graph, from.0, from.1)?, self.hashed(&graph, to.0, to.1)?);
         let done = on(place)?;
         // Whatever else still has the new name is what was overwritten: its data, or a link to it.
-        for i in [over_at, over.as_ref().map(|_| new_at)].into_iter().flatten().filter(|i| *i != place) {
+        for i in
+            [over_at, over.as_ref().map(|_| new_at)].into_iter().flatten().filter(|i| *i != place)
+        {
             let _ = graph.sets[i].unlink(to.0, to.1, keep);
         }
         if new_at != place {
@@ -326,5 +356,6 @@ impl Files {
 /// Whether a name that is not on its hashed set is nowhere: the layout is as young as the volume's.
 fn is_current(layout: &Layout, at: usize, graph: &Graph) -> bool {
     let commit = layout.0[at].map(|r| r.commit);
-    commit == Some(graph.volume.commit_hash) && layout.0.iter().all(|r| r.map(|r| r.commit) == commit)
+    commit == Some(graph.volume.commit_hash)
+        && layout.0.iter().all(|r| r.map(|r| r.commit) == commit)
 }

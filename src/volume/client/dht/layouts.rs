@@ -25,13 +25,18 @@ impl Files {
         if let Some(layout) = self.known().layouts.get(&dir) {
             return Ok(layout.clone());
         }
-        let range = |f: &Result<Inode, i32>| f.as_ref().ok().and_then(|f| Range::decode(f.dht.as_ref()?));
+        let range =
+            |f: &Result<Inode, i32>| f.as_ref().ok().and_then(|f| Range::decode(f.dht.as_ref()?));
         let mut found: Vec<Result<Inode, i32>> = vec![];
         for turn in 0..DEALS {
             found = graph.sets.iter().map(|set| set.stat(dir)).collect();
             let ranges: Vec<_> = found.iter().map(range).collect();
             let begun = ranges.iter().flatten().any(|r| !r.is_empty());
-            if turn + 1 == DEALS || !begun || found.iter().any(Result::is_err) || Layout(ranges).is_whole() {
+            if turn + 1 == DEALS
+                || !begun
+                || found.iter().any(Result::is_err)
+                || Layout(ranges).is_whole()
+            {
                 break;
             }
             // Somebody deals the ranges out anew, set by set.
@@ -43,7 +48,9 @@ impl Files {
         }
         let mut layout = Layout(found.iter().map(range).collect());
         let lacking = found.iter().any(|f| matches!(f, Err(libc::ENOENT)));
-        if (!layout.is_whole() || lacking) && found.iter().all(|f| !matches!(f, Err(libc::ENOTCONN))) {
+        if (!layout.is_whole() || lacking)
+            && found.iter().all(|f| !matches!(f, Err(libc::ENOTCONN)))
+        {
             layout = self.mend(graph, dir, &found, &layout)?;
         }
         let layout = Arc::new(layout);
@@ -68,7 +75,13 @@ impl Files {
     }
 
     /// A directory without a whole layout (a fresh root, or one that a new set does not have yet) is given one.
-    fn mend(&self, graph: &Graph, dir: Gfid, found: &[Result<Inode, i32>], old: &Layout) -> Result<Layout, i32> {
+    fn mend(
+        &self,
+        graph: &Graph,
+        dir: Gfid,
+        found: &[Result<Inode, i32>],
+        old: &Layout,
+    ) -> Result<Layout, i32> {
         let path = self.path(graph, dir)?;
         self.mend_missing(graph, dir, found)?;
         let has_some = old.0.iter().flatten().any(|r| !r.is_empty());
@@ -82,9 +95,15 @@ impl Files {
     }
 
     /// Makes a directory on the sets that lack it.
-    fn mend_missing(&self, graph: &Graph, dir: Gfid, found: &[Result<Inode, i32>]) -> Result<(), i32> {
+    fn mend_missing(
+        &self,
+        graph: &Graph,
+        dir: Gfid,
+        found: &[Result<Inode, i32>],
+    ) -> Result<(), i32> {
         let Some(there) = found.iter().flatten().next() else { return Err(libc::ENOENT) };
-        let missing: Vec<usize> = (0..found.len()).filter(|i| matches!(found[*i], Err(libc::ENOENT))).collect();
+        let missing: Vec<usize> =
+            (0..found.len()).filter(|i| matches!(found[*i], Err(libc::ENOENT))).collect();
         if missing.is_empty() || dir == Gfid::ROOT {
             return Ok(());
         }
@@ -94,7 +113,8 @@ impl Files {
         let parent = self.resolve(graph, &path[..at])?;
         // What is above it may be missing there too.
         self.layout(graph, parent)?;
-        let xattrs = self.tell(dir, &Fop::Xattrs { gfid: dir, internal: false }).and_then(Reply::xattrs);
+        let xattrs =
+            self.tell(dir, &Fop::Xattrs { gfid: dir, internal: false }).and_then(Reply::xattrs);
         let node = there.iatt.node(dir, Bytes::new(), xattrs.unwrap_or_default());
         for i in missing {
             match graph.sets[i].make(parent, &name, node.clone()) {
@@ -107,18 +127,28 @@ impl Files {
 
     /// Gives a directory the mode, owner and attributes of its last change on the sets that missed it.
     pub(super) fn level(&self, graph: &Graph, dir: Gfid) -> Result<(), i32> {
-        let seen: Vec<Option<Iatt>> = graph.sets.iter().map(|set| set.stat(dir).ok().map(|f| f.iatt)).collect();
-        let last = (0..seen.len()).filter(|i| seen[*i].is_some()).max_by_key(|i| seen[*i].map(|iatt| iatt.ctime));
+        let seen: Vec<Option<Iatt>> =
+            graph.sets.iter().map(|set| set.stat(dir).ok().map(|f| f.iatt)).collect();
+        let last = (0..seen.len())
+            .filter(|i| seen[*i].is_some())
+            .max_by_key(|i| seen[*i].map(|iatt| iatt.ctime));
         let (last, right) = last.and_then(|i| Some((i, seen[i]?))).ok_or(libc::ENOENT)?;
-        let xattrs = graph.sets[last].tell(dir, &Fop::Xattrs { gfid: dir, internal: false })?.xattrs()?;
+        let xattrs =
+            graph.sets[last].tell(dir, &Fop::Xattrs { gfid: dir, internal: false })?.xattrs()?;
         let rights = |iatt: &Iatt| (iatt.mode, iatt.uid, iatt.gid);
-        let change =
-            Change { mode: Some(right.mode & 0o7777), uid: Some(right.uid), gid: Some(right.gid), ..Change::default() };
-        let stale = (0..seen.len()).filter(|i| seen[*i].is_some_and(|iatt| rights(&iatt) != rights(&right)));
+        let change = Change {
+            mode: Some(right.mode & 0o7777),
+            uid: Some(right.uid),
+            gid: Some(right.gid),
+            ..Change::default()
+        };
+        let stale = (0..seen.len())
+            .filter(|i| seen[*i].is_some_and(|iatt| rights(&iatt) != rights(&right)));
         for set in stale.map(|i| &graph.sets[i]) {
             set.change_metadata(dir, &Fop::Setattr { gfid: dir, change: change.clone() })?;
             for (key, value) in &xattrs {
-                let fop = Fop::Setxattr { gfid: dir, key: key.clone(), value: value.clone(), flags: 0 };
+                let fop =
+                    Fop::Setxattr { gfid: dir, key: key.clone(), value: value.clone(), flags: 0 };
                 set.change_metadata(dir, &fop)?;
             }
         }
@@ -130,7 +160,11 @@ impl Files {
         let mut dir = Gfid::ROOT;
         for name in path.split(|b| *b == b'/').filter(|n| !n.is_empty()) {
             let name = Bytes::copy_from_slice(name);
-            let found = graph.sets.iter().find_map(|set| set.lookup(dir, &name).ok()).ok_or(libc::ENOENT)?;
+            let found = graph
+                .sets
+                .iter()
+                .find_map(|set| set.lookup(dir, &name).ok())
+                .ok_or(libc::ENOENT)?;
             dir = found.gfid;
         }
         Ok(dir)
@@ -139,7 +173,12 @@ impl Files {
     pub fn write_layout(&self, graph: &Graph, dir: Gfid, layout: &Layout) -> Result<(), i32> {
         for (set, range) in graph.sets.iter().zip(&layout.0) {
             let value = Bytes::copy_from_slice(&range.unwrap_or_default().encode());
-            let fop = Fop::Setxattr { gfid: dir, key: Bytes::from_static(DHT.as_bytes()), value, flags: 0 };
+            let fop = Fop::Setxattr {
+                gfid: dir,
+                key: Bytes::from_static(DHT.as_bytes()),
+                value,
+                flags: 0,
+            };
             set.change_metadata(dir, &fop)?;
         }
         self.known().layouts.remove(&dir);
@@ -148,7 +187,12 @@ impl Files {
 
     /// The sets' names; `None`: too few of its bricks are there.
     pub fn names(&self, graph: &Graph) -> Vec<Option<String>> {
-        graph.sets.iter().enumerate().map(|(i, set)| set.ready().is_ok().then(|| graph.name(i))).collect()
+        graph
+            .sets
+            .iter()
+            .enumerate()
+            .map(|(i, set)| set.ready().is_ok().then(|| graph.name(i)))
+            .collect()
     }
 
     pub fn path(&self, graph: &Graph, dir: Gfid) -> Result<Vec<u8>, i32> {

@@ -21,7 +21,8 @@ pub(super) fn directory(set: &Set, gfid: Gfid, up: Kids, healed: &mut Healed) ->
 
 fn locked(set: &Set, gfid: Gfid, up: Kids, healed: &mut Healed) -> Result<(), i32> {
     let copies = look(set, gfid, up)?;
-    let have: Kids = copies.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
+    let have: Kids =
+        copies.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
     let (sources, from) = match plan(&set.shape, Kind::Entry, &copies, None) {
         Plan::Nothing | Plan::SplitBrain => return Ok(()),
         Plan::Merge => (have, have.iter().next().unwrap_or_default()),
@@ -31,11 +32,19 @@ fn locked(set: &Set, gfid: Gfid, up: Kids, healed: &mut Healed) -> Result<(), i3
         one_name(set, gfid, &name, (have, sources), healed)?;
     }
     if let Some(right) = copies[from].as_ref() {
-        let change = Change { mtime: Some(right.iatt.mtime), ctime: Some(right.iatt.ctime), ..Change::default() };
+        let change = Change {
+            mtime: Some(right.iatt.mtime),
+            ctime: Some(right.iatt.ctime),
+            ..Change::default()
+        };
         set.wire.ask(have - sources, &[Fop::Setattr { gfid, change }]);
     }
     clear(set, gfid, Kind::Entry, &copies, have);
-    healed.note(Kind::Entry, from, if have == sources { have - Kids::one(from) } else { have - sources });
+    healed.note(
+        Kind::Entry,
+        from,
+        if have == sources { have - Kids::one(from) } else { have - sources },
+    );
     Ok(())
 }
 
@@ -48,7 +57,13 @@ fn names(set: &Set, gfid: Gfid, have: Kids) -> Result<BTreeSet<Bytes>, i32> {
 }
 
 /// Makes all copies of a directory agree about one name.
-fn one_name(set: &Set, dir: Gfid, name: &Bytes, (have, sources): (Kids, Kids), healed: &mut Healed) -> Result<(), i32> {
+fn one_name(
+    set: &Set,
+    dir: Gfid,
+    name: &Bytes,
+    (have, sources): (Kids, Kids),
+    healed: &mut Healed,
+) -> Result<(), i32> {
     let found = set.ask_name(have, dir, name);
     if have.iter().any(|i| matches!(found[i], Err(e) if e != libc::ENOENT)) {
         return Err(libc::ENOTCONN);
@@ -64,7 +79,9 @@ fn one_name(set: &Set, dir: Gfid, name: &Bytes, (have, sources): (Kids, Kids), h
             }
         }
         [(from, inode)] => {
-            for kid in have.iter().filter(|kid| found[*kid].as_ref().map(|f| f.gfid) != Ok(inode.gfid)) {
+            for kid in
+                have.iter().filter(|kid| found[*kid].as_ref().map(|f| f.gfid) != Ok(inode.gfid))
+            {
                 if let Ok(other) = &found[kid] {
                     take_away(set, kid, dir, name, other, sources)?;
                 }
@@ -89,7 +106,8 @@ pub fn settle_name(set: &Set, dir: Gfid, name: &Bytes, choice: Choice) -> Result
     all.dedup();
     let mut healed = Healed::default();
     let copies: Vec<Option<Inode>> = found.into_iter().map(Result::ok).collect();
-    let among = copies.iter().enumerate().filter(|(_, copy)| copy.is_some()).map(|(i, _)| i).collect();
+    let among =
+        copies.iter().enumerate().filter(|(_, copy)| copy.is_some()).map(|(i, _)| i).collect();
     match chosen(&copies, among, choice) {
         _ if all.len() < 2 => Ok(None),
         None => Err(libc::EIO),
@@ -98,11 +116,22 @@ pub fn settle_name(set: &Set, dir: Gfid, name: &Bytes, choice: Choice) -> Result
 }
 
 /// Makes a name on one copy as another one has it. What is new there is marked first, so that attributes and contents follow.
-fn make(set: &Set, from: usize, to: usize, dir: Gfid, name: &Bytes, inode: &Inode) -> Result<(), i32> {
+fn make(
+    set: &Set,
+    from: usize,
+    to: usize,
+    dir: Gfid,
+    name: &Bytes,
+    inode: &Inode,
+) -> Result<(), i32> {
     let mark = replicate::newborn(&set.shape, inode.gfid, inode.iatt.kind(), Kids::one(to));
     set.wire.ask(Kids::one(from), &[Fop::Xattrop(mark)])[0].1.outcome()?;
     let target = if inode.iatt.kind() == libc::S_IFLNK {
-        set.wire.ask(Kids::one(from), &[Fop::Readlink { gfid: inode.gfid }])[0].1.last()?.clone().bytes()?
+        set.wire.ask(Kids::one(from), &[Fop::Readlink { gfid: inode.gfid }])[0]
+            .1
+            .last()?
+            .clone()
+            .bytes()?
     } else {
         Bytes::new()
     };
@@ -111,14 +140,24 @@ fn make(set: &Set, from: usize, to: usize, dir: Gfid, name: &Bytes, inode: &Inod
     } else {
         vec![]
     };
-    let fop =
-        Fop::Make { parent: dir, name: name.clone(), node: Box::new(inode.iatt.node(inode.gfid, target, xattrs)) };
+    let fop = Fop::Make {
+        parent: dir,
+        name: name.clone(),
+        node: Box::new(inode.iatt.node(inode.gfid, target, xattrs)),
+    };
     set.wire.ask(Kids::one(to), &[fop])[0].1.outcome()
 }
 
 /// Takes a name away from one copy. If a source knows the inode under another name, it only moved: the copy keeps it out of
 /// sight until its new name is healed.
-fn take_away(set: &Set, kid: usize, dir: Gfid, name: &Bytes, inode: &Inode, sources: Kids) -> Result<(), i32> {
+fn take_away(
+    set: &Set,
+    kid: usize,
+    dir: Gfid,
+    name: &Bytes,
+    inode: &Inode,
+    sources: Kids,
+) -> Result<(), i32> {
     let elsewhere = set.ask_inode(sources - Kids::one(kid), &Fop::Stat { gfid: inode.gfid });
     if elsewhere.iter().flatten().any(|known| known.iatt.nlink > 0) {
         let park = Fop::Park { parent: dir, name: name.clone() };
@@ -130,12 +169,15 @@ fn take_away(set: &Set, kid: usize, dir: Gfid, name: &Bytes, inode: &Inode, sour
         return set.wire.ask(Kids::one(kid), &[unlink])[0].1.outcome();
     }
     for entry in set.entries(kid, inode.gfid, false)? {
-        let below = Fop::Lookup { parent: inode.gfid, name: entry.name.clone(), fresh: Gfid::random() };
+        let below =
+            Fop::Lookup { parent: inode.gfid, name: entry.name.clone(), fresh: Gfid::random() };
         if let Ok(below) = &set.ask_inode(Kids::one(kid), &below)[kid] {
             take_away(set, kid, inode.gfid, &entry.name, below, sources)?;
         }
     }
-    set.wire.ask(Kids::one(kid), &[Fop::Rmdir { parent: dir, name: name.clone(), time }])[0].1.outcome()
+    set.wire.ask(Kids::one(kid), &[Fop::Rmdir { parent: dir, name: name.clone(), time }])[0]
+        .1
+        .outcome()
 }
 
 /// A client looked a name up and some copies do not have it: makes it there, unless the directory's own blame says that

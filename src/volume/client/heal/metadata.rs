@@ -38,7 +38,11 @@ fn changes(from: &Inode, right: &[(Blob, Blob)], theirs: &[(Blob, Blob)]) -> Vec
 
 /// Of a copy's attributes those that all must agree on: those of users, and a directory's layout.
 pub(super) fn xattrs(set: &Set, kid: usize, gfid: Gfid) -> Result<Vec<(Blob, Blob)>, i32> {
-    let all = set.wire.ask(Kids::one(kid), &[Fop::Xattrs { gfid, internal: true }])[0].1.last()?.clone().xattrs()?;
+    let all = set.wire.ask(Kids::one(kid), &[Fop::Xattrs { gfid, internal: true }])[0]
+        .1
+        .last()?
+        .clone()
+        .xattrs()?;
     let shared = |key: &[u8]| !xattr::is_internal(key) || key.starts_with(xattr::DHT.as_bytes());
     Ok(all.into_iter().filter(|(key, _)| shared(key)).collect())
 }

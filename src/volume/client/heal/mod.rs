@@ -41,7 +41,9 @@ impl Healed {
         }
         let graph = session.files.graph();
         let path = path_of(set, gfid).unwrap_or_else(|| format!("<gfid:{gfid}>"));
-        let names = (0..).zip(&graph.volume.bricks).map(|(n, brick)| (graph.volume.client_name(n), brick.name()));
+        let names = (0..)
+            .zip(&graph.volume.bricks)
+            .map(|(n, brick)| (graph.volume.client_name(n), brick.name()));
         let names: HashMap<String, String> = names.collect();
         let brick = |kid: usize| names.get(&set.shape.slots[kid]).cloned().unwrap_or_default();
         for (kind, from, to) in &self.done {
@@ -53,7 +55,9 @@ impl Healed {
         }
         for kind in &self.split {
             let (volume, path) = (graph.volume.name.clone(), path.clone());
-            session.reporter.report(None, What::Volume(VolumeEvent::SplitBrain { volume, path, kind: *kind }));
+            session
+                .reporter
+                .report(None, What::Volume(VolumeEvent::SplitBrain { volume, path, kind: *kind }));
         }
     }
 
@@ -102,12 +106,22 @@ pub fn single(set: &Set, gfid: Gfid, choice: Option<Choice>) -> Result<Healed, i
     }
     let free = taken.iter().all(|(_, a)| has(a));
     let outcome = if free { locked(set, &copies, gfid, choice, up) } else { Err(libc::EAGAIN) };
-    let unlock = |(kid, _): &(usize, _)| Call { kid: *kid, epoch: 0, fops: vec![Fop::Unlock { lock: lock.clone() }] };
+    let unlock = |(kid, _): &(usize, _)| Call {
+        kid: *kid,
+        epoch: 0,
+        fops: vec![Fop::Unlock { lock: lock.clone() }],
+    };
     set.wire.post(taken.iter().filter(|(_, a)| has(a)).map(unlock).collect());
     outcome
 }
 
-fn locked(set: &Set, copies: &[Option<Inode>], gfid: Gfid, choice: Option<Choice>, up: Kids) -> Result<Healed, i32> {
+fn locked(
+    set: &Set,
+    copies: &[Option<Inode>],
+    gfid: Gfid,
+    choice: Option<Choice>,
+    up: Kids,
+) -> Result<Healed, i32> {
     let some = copies.iter().flatten().next().ok_or(libc::ENOENT)?;
     let mut healed = Healed::default();
     if some.iatt.is_dir() {
@@ -137,7 +151,8 @@ fn one_kind(
         let copies = look(set, gfid, up)?;
         match plan(&set.shape, kind, &copies, choice) {
             Plan::Copy { source, sinks } => {
-                healed.bytes += copy(set, source, copies[source].as_ref().ok_or(libc::EIO)?, sinks)?;
+                healed.bytes +=
+                    copy(set, source, copies[source].as_ref().ok_or(libc::EIO)?, sinks)?;
                 clear(set, gfid, kind, &copies, sinks);
                 healed.note(kind, source, sinks);
             }
@@ -172,14 +187,20 @@ fn contend(set: &Set, lock: &Lock, up: Kids) -> Vec<(usize, Answer)> {
 }
 
 /// Does something under a lock of every brick that is up.
-fn under_lock<T>(set: &Set, lock: Lock, up: Kids, act: impl FnOnce() -> Result<T, i32>) -> Result<T, i32> {
+fn under_lock<T>(
+    set: &Set,
+    lock: Lock,
+    up: Kids,
+    act: impl FnOnce() -> Result<T, i32>,
+) -> Result<T, i32> {
     let held = set.lock(vec![lock])?;
     if held.kids() & up == up { act() } else { Err(libc::ENOTCONN) }
 }
 
 /// The copies of an inode, one place a brick.
 pub(super) fn look(set: &Set, gfid: Gfid, up: Kids) -> Result<Vec<Option<Inode>>, i32> {
-    let copies: Vec<Option<Inode>> = set.ask_inode(up, &Fop::Stat { gfid }).into_iter().map(Result::ok).collect();
+    let copies: Vec<Option<Inode>> =
+        set.ask_inode(up, &Fop::Stat { gfid }).into_iter().map(Result::ok).collect();
     if copies.iter().flatten().next().is_none() { Err(libc::ENOENT) } else { Ok(copies) }
 }
 
@@ -191,11 +212,17 @@ fn clear(set: &Set, gfid: Gfid, kind: Kind, copies: &[Option<Inode>], healed: Ki
     let back = |pending: Pending| Pending::of(kind, pending.get(kind)).negated();
     let call = |kid: usize| {
         let dirty = Some(back(blames.dirty(kid))).filter(|_| here == set.shape.all());
-        let held = (0..set.shape.count()).filter(|j| healed.has(*j) || (healed.has(kid) && here.has(*j)));
-        let held = held.map(|j| (format!("{AFR}{}", set.shape.slots[j]), back(blames.pending(kid, j))));
+        let held =
+            (0..set.shape.count()).filter(|j| healed.has(*j) || (healed.has(kid) && here.has(*j)));
+        let held =
+            held.map(|j| (format!("{AFR}{}", set.shape.slots[j]), back(blames.pending(kid, j))));
         let all = held.chain(dirty.map(|d| (DIRTY.to_string(), d)));
         let add: Vec<_> = all.filter(|(_, pending)| !pending.is_zero()).collect();
-        (!add.is_empty()).then(|| Call { kid, epoch: 0, fops: vec![Fop::Xattrop(Xattrop { gfid, add })] })
+        (!add.is_empty()).then(|| Call {
+            kid,
+            epoch: 0,
+            fops: vec![Fop::Xattrop(Xattrop { gfid, add })],
+        })
     };
     set.wire.exchange(here.iter().filter_map(call).collect(), &Bytes::new());
 }

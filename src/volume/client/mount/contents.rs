@@ -23,7 +23,11 @@ impl Fs {
             self.0.buffers.flush(known.gfid)?;
             self.0.session.files.truncate(known.gfid, 0).map_err(stale)?;
         }
-        Ok(if self.0.session.files.may_cache() { FopenFlags::FOPEN_KEEP_CACHE } else { FopenFlags::empty() })
+        Ok(if self.0.session.files.may_cache() {
+            FopenFlags::FOPEN_KEEP_CACHE
+        } else {
+            FopenFlags::empty()
+        })
     }
 
     pub(super) fn create_file(
@@ -44,7 +48,14 @@ impl Fs {
                 // Who only writes needs no pages; and for each file that is written through them the kernel asks for its
                 // capabilities once.
                 let only_writes = flags & libc::O_ACCMODE == libc::O_WRONLY;
-                Ok((attr, if only_writes { FopenFlags::FOPEN_DIRECT_IO } else { FopenFlags::FOPEN_KEEP_CACHE }))
+                Ok((
+                    attr,
+                    if only_writes {
+                        FopenFlags::FOPEN_DIRECT_IO
+                    } else {
+                        FopenFlags::FOPEN_KEEP_CACHE
+                    },
+                ))
             }
         }
     }
@@ -66,7 +77,12 @@ impl Fs {
     }
 
     /// Takes bytes to write at an offset.
-    pub(super) fn write_file(&self, ino: INodeNo, (offset, data): (u64, &[u8]), flags: OpenFlags) -> Result<u32, i32> {
+    pub(super) fn write_file(
+        &self,
+        ino: INodeNo,
+        (offset, data): (u64, &[u8]),
+        flags: OpenFlags,
+    ) -> Result<u32, i32> {
         let gfid = self.gfid(ino)?;
         let _telling = self.tell_write(gfid, offset, data.len());
         if flags.0 & libc::O_APPEND == 0 {
@@ -88,7 +104,11 @@ impl Fs {
         let session = &self.0.session;
         let telling = session.teller.begin(&session.files.graph().volume.name)?;
         trace::step("vfs", "way-write", || {
-            vec![("size", size.to_string()), ("offset", offset.to_string()), ("path", session.path_of(gfid))]
+            vec![
+                ("size", size.to_string()),
+                ("offset", offset.to_string()),
+                ("path", session.path_of(gfid)),
+            ]
         });
         trace::step("fuse", "way-fuse", || vec![("fop", "WRITE".into())]);
         Some(telling)

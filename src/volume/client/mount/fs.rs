@@ -9,9 +9,10 @@ use std::time::SystemTime;
 
 use bytes::Bytes;
 use fuser::{
-    Errno, FileAttr, FileHandle, Filesystem, FopenFlags, Generation, INodeNo, InitFlags, KernelConfig, LockOwner,
-    OpenFlags, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory, ReplyDirectoryPlus, ReplyEmpty,
-    ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, ReplyXattr, Request, TimeOrNow, WriteFlags,
+    Errno, FileAttr, FileHandle, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
+    KernelConfig, LockOwner, OpenFlags, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
+    ReplyDirectory, ReplyDirectoryPlus, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite,
+    ReplyXattr, Request, TimeOrNow, WriteFlags,
 };
 
 use super::Mounted;
@@ -113,7 +114,14 @@ impl Filesystem for Fs {
         _flags: Option<fuser::BsdFileFlags>,
         reply: ReplyAttr,
     ) {
-        let change = Change { mode, uid, gid, atime: atime.map(wished), mtime: mtime.map(wished), ctime: None };
+        let change = Change {
+            mode,
+            uid,
+            gid,
+            atime: atime.map(wished),
+            mtime: mtime.map(wished),
+            ctime: None,
+        };
         self.attributes(reply, self.set_attributes(ino, change, size));
     }
 
@@ -134,7 +142,15 @@ impl Filesystem for Fs {
         self.entry(reply, self.make(parent, name, self.node(req, mode, rdev, Bytes::new())));
     }
 
-    fn mkdir(&self, req: &Request, parent: INodeNo, name: &OsStr, mode: u32, _umask: u32, reply: ReplyEntry) {
+    fn mkdir(
+        &self,
+        req: &Request,
+        parent: INodeNo,
+        name: &OsStr,
+        mode: u32,
+        _umask: u32,
+        reply: ReplyEntry,
+    ) {
         let mode = libc::S_IFDIR | (mode & 0o7777);
         self.entry(reply, self.make(parent, name, self.node(req, mode, 0, Bytes::new())));
     }
@@ -144,12 +160,25 @@ impl Filesystem for Fs {
     }
 
     fn rmdir(&self, _req: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
-        empty(reply, self.gfid(parent).and_then(|parent| self.0.session.files.rmdir(parent, &blob(name))));
+        empty(
+            reply,
+            self.gfid(parent).and_then(|parent| self.0.session.files.rmdir(parent, &blob(name))),
+        );
     }
 
-    fn symlink(&self, req: &Request, parent: INodeNo, link_name: &OsStr, target: &Path, reply: ReplyEntry) {
+    fn symlink(
+        &self,
+        req: &Request,
+        parent: INodeNo,
+        link_name: &OsStr,
+        target: &Path,
+        reply: ReplyEntry,
+    ) {
         let target = Bytes::copy_from_slice(target.as_os_str().as_bytes());
-        self.entry(reply, self.make(parent, link_name, self.node(req, libc::S_IFLNK | 0o777, 0, target)));
+        self.entry(
+            reply,
+            self.make(parent, link_name, self.node(req, libc::S_IFLNK | 0o777, 0, target)),
+        );
     }
 
     fn rename(
@@ -165,7 +194,14 @@ impl Filesystem for Fs {
         empty(reply, self.rename_entry((parent, name), (newparent, newname), flags));
     }
 
-    fn link(&self, _req: &Request, ino: INodeNo, newparent: INodeNo, newname: &OsStr, reply: ReplyEntry) {
+    fn link(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        newparent: INodeNo,
+        newname: &OsStr,
+        reply: ReplyEntry,
+    ) {
         self.entry(reply, self.link_entry(ino, newparent, newname));
     }
 
@@ -223,7 +259,14 @@ impl Filesystem for Fs {
         answer!(reply, self.write_file(ino, (offset, data), flags), written => reply.written(written));
     }
 
-    fn flush(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, _owner: LockOwner, reply: ReplyEmpty) {
+    fn flush(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        _owner: LockOwner,
+        reply: ReplyEmpty,
+    ) {
         empty(reply, self.gfid(ino).and_then(|gfid| self.0.buffers.flush(gfid)));
     }
 
@@ -241,7 +284,14 @@ impl Filesystem for Fs {
         reply.ok();
     }
 
-    fn fsync(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, datasync: bool, reply: ReplyEmpty) {
+    fn fsync(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        datasync: bool,
+        reply: ReplyEmpty,
+    ) {
         empty(reply, self.gfid(ino).and_then(|gfid| self.sync_all(gfid, datasync)));
     }
 
@@ -250,20 +300,48 @@ impl Filesystem for Fs {
         reply.opened(FileHandle(number), FopenFlags::empty());
     }
 
-    fn readdir(&self, _req: &Request, ino: INodeNo, fh: FileHandle, offset: u64, mut reply: ReplyDirectory) {
+    fn readdir(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        fh: FileHandle,
+        offset: u64,
+        mut reply: ReplyDirectory,
+    ) {
         answer!(reply, self.list(ino, fh.0, offset, &mut reply), () => reply.ok());
     }
 
-    fn readdirplus(&self, _req: &Request, ino: INodeNo, fh: FileHandle, offset: u64, mut reply: ReplyDirectoryPlus) {
+    fn readdirplus(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        fh: FileHandle,
+        offset: u64,
+        mut reply: ReplyDirectoryPlus,
+    ) {
         answer!(reply, self.list_plus(ino, fh.0, offset, &mut reply), () => reply.ok());
     }
 
-    fn releasedir(&self, _req: &Request, _ino: INodeNo, fh: FileHandle, _flags: OpenFlags, reply: ReplyEmpty) {
+    fn releasedir(
+        &self,
+        _req: &Request,
+        _ino: INodeNo,
+        fh: FileHandle,
+        _flags: OpenFlags,
+        reply: ReplyEmpty,
+    ) {
         self.0.inodes.drop_listing(fh.0);
         reply.ok();
     }
 
-    fn fsyncdir(&self, _req: &Request, ino: INodeNo, _fh: FileHandle, datasync: bool, reply: ReplyEmpty) {
+    fn fsyncdir(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        datasync: bool,
+        reply: ReplyEmpty,
+    ) {
         empty(reply, self.gfid(ino).and_then(|gfid| self.0.session.files.sync(gfid, datasync)));
     }
 

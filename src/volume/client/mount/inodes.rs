@@ -81,7 +81,11 @@ impl Inodes {
     }
 
     /// Keeps a listing for an open directory.
-    pub fn keep_listing(&self, number: Option<u64>, entries: Vec<crate::volume::rpc::Entry>) -> u64 {
+    pub fn keep_listing(
+        &self,
+        number: Option<u64>,
+        entries: Vec<crate::volume::rpc::Entry>,
+    ) -> u64 {
         let mut listings = self.listings.lock();
         let number = number.unwrap_or_else(|| {
             listings.0 += 1;

@@ -30,7 +30,10 @@ impl Fs {
     fn listed(&self, dir: INodeNo, entry: &Entry) -> (Option<Inode>, Duration) {
         let whole = |i: &Inode| !i.iatt.is_dir() || self.0.session.files.graph().sets.len() == 1;
         let clean = |i: &Inode| i.blame.is_empty() && !self.0.buffers.is_dirty(i.gfid);
-        let sure = entry.inode.as_ref().filter(|i| whole(i) && clean(i) && self.0.session.files.may_cache());
+        let sure = entry
+            .inode
+            .as_ref()
+            .filter(|i| whole(i) && clean(i) && self.0.session.files.may_cache());
         if let Some(inode) = sure {
             return (Some(inode.clone()), self.0.ttl());
         }
@@ -42,7 +45,13 @@ impl Fs {
     }
 
     /// Fills a reply with names from an offset on.
-    pub(super) fn list(&self, ino: INodeNo, fh: u64, offset: u64, reply: &mut ReplyDirectory) -> Result<(), i32> {
+    pub(super) fn list(
+        &self,
+        ino: INodeNo,
+        fh: u64,
+        offset: u64,
+        reply: &mut ReplyDirectory,
+    ) -> Result<(), i32> {
         let listing = self.listing(ino, fh, offset)?;
         for (name, n) in DOTS.into_iter().filter(|(_, n)| *n > offset) {
             if reply.add(ino, n, FileType::Directory, name) {

@@ -87,7 +87,8 @@ pub fn serve(
     config.acl = SessionACL::All;
     config.n_threads = Some(8);
     let served = fuser::Session::from_fd(fs::Fs(mounted.clone()), device, SessionACL::All, config);
-    let served = served.inspect_err(|_| umount2(point, MntFlags::MNT_DETACH).unwrap_or_default())?;
+    let served =
+        served.inspect_err(|_| umount2(point, MntFlags::MNT_DETACH).unwrap_or_default())?;
     fuse::read_ahead(point);
     let _ = ear.set(mounted.clone());
     ready();

@@ -33,11 +33,20 @@ impl Fs {
 
     /// The same with how long it may be believed: what copies dispute has a name, by which a person may ask about it, and no
     /// attributes.
-    pub(super) fn lookup_disputed(&self, parent: INodeNo, name: &OsStr) -> Result<(FileAttr, Duration), i32> {
+    pub(super) fn lookup_disputed(
+        &self,
+        parent: INodeNo,
+        name: &OsStr,
+    ) -> Result<(FileAttr, Duration), i32> {
         match self.lookup_entry(parent, name) {
             Ok(attr) => Ok((attr, self.0.ttl())),
             Err(libc::EIO) => {
-                let known = self.0.session.files.identity(self.gfid(parent)?, &blob(name)).ok_or(libc::EIO)?;
+                let known = self
+                    .0
+                    .session
+                    .files
+                    .identity(self.gfid(parent)?, &blob(name))
+                    .ok_or(libc::EIO)?;
                 Ok((self.told(&known), Duration::ZERO))
             }
             Err(errno) => Err(errno),
@@ -89,12 +98,19 @@ impl Fs {
             libc::S_IFLNK => ("symlink(2)", "SYMLINK"),
             _ => ("mknod(2)", "MKNOD"),
         };
-        trace::step("vfs", "way-make", || vec![("call", call.into()), ("name", name.to_string_lossy().into_owned())]);
+        trace::step("vfs", "way-make", || {
+            vec![("call", call.into()), ("name", name.to_string_lossy().into_owned())]
+        });
         trace::step("fuse", "way-fuse", || vec![("fop", kind.into())]);
         Some(telling)
     }
 
-    pub(super) fn set_attributes(&self, ino: INodeNo, change: Change, size: Option<u64>) -> Result<FileAttr, i32> {
+    pub(super) fn set_attributes(
+        &self,
+        ino: INodeNo,
+        change: Change,
+        size: Option<u64>,
+    ) -> Result<FileAttr, i32> {
         let known = self.0.inodes.get(ino.0)?;
         let files = &self.0.session.files;
         if !known.is_dir {
@@ -108,7 +124,8 @@ impl Fs {
             let change = Change { ctime: Some(now()), ..change };
             let after = files.setattr(known.gfid, known.is_dir, &change).map_err(stale)?;
             // Attributes come from any copy; the size from one with contents.
-            let size = iatt.map_or_else(|| files.stat(known.gfid).map(|f| f.iatt.size), |i| Ok(i.size))?;
+            let size =
+                iatt.map_or_else(|| files.stat(known.gfid).map(|f| f.iatt.size), |i| Ok(i.size))?;
             iatt = Some(Iatt { size, ..after });
         }
         let iatt = iatt.map_or_else(|| files.stat(known.gfid).map(|f| f.iatt), Ok)?;
@@ -148,10 +165,14 @@ impl Fs {
     ) -> Result<(), i32> {
         let (from, to) = (self.gfid(parent)?, self.gfid(newparent)?);
         let (name, newname) = (blob(name), blob(newname));
-        if flags.contains(RenameFlags::RENAME_EXCHANGE) || flags.contains(RenameFlags::RENAME_WHITEOUT) {
+        if flags.contains(RenameFlags::RENAME_EXCHANGE)
+            || flags.contains(RenameFlags::RENAME_WHITEOUT)
+        {
             return Err(libc::EINVAL);
         }
-        if flags.contains(RenameFlags::RENAME_NOREPLACE) && self.0.session.files.lookup(to, &newname).is_ok() {
+        if flags.contains(RenameFlags::RENAME_NOREPLACE)
+            && self.0.session.files.lookup(to, &newname).is_ok()
+        {
             return Err(libc::EEXIST);
         }
         let kept = self.keeps(to, &newname);
@@ -160,7 +181,12 @@ impl Fs {
         Ok(())
     }
 
-    pub(super) fn link_entry(&self, ino: INodeNo, newparent: INodeNo, newname: &OsStr) -> Result<FileAttr, i32> {
+    pub(super) fn link_entry(
+        &self,
+        ino: INodeNo,
+        newparent: INodeNo,
+        newname: &OsStr,
+    ) -> Result<FileAttr, i32> {
         let (gfid, parent) = (self.gfid(ino)?, self.gfid(newparent)?);
         self.0.buffers.flush(gfid)?;
         let linked = self.0.session.files.link(gfid, parent, &blob(newname))?;

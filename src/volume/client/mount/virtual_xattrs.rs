@@ -34,12 +34,18 @@ fn pathinfo(files: &Files, gfid: Gfid) -> Result<Bytes, i32> {
         let up = graph.sets[i].wire.up();
         let bricks = volume.bricks.iter().skip(i * replica).take(replica).enumerate();
         let bricks = bricks.filter(|(kid, _)| up.has(*kid)).map(|(_, brick)| brick);
-        let copies: Vec<String> = bricks.map(|b| format!("<POSIX({}):{}{path}>", b.path, b.name())).collect();
+        let copies: Vec<String> =
+            bricks.map(|b| format!("<POSIX({}):{}{path}>", b.path, b.name())).collect();
         let copies = copies.join(" ");
-        if volume.is_replicated() { format!("(<REPLICATE:{}> {copies})", graph.name(i)) } else { copies }
+        if volume.is_replicated() {
+            format!("(<REPLICATE:{}> {copies})", graph.name(i))
+        } else {
+            copies
+        }
     };
-    let whole: Vec<usize> =
-        (0..graph.sets.len()).filter(|i| is_dir || std::sync::Arc::ptr_eq(&graph.sets[*i], &set)).collect();
+    let whole: Vec<usize> = (0..graph.sets.len())
+        .filter(|i| is_dir || std::sync::Arc::ptr_eq(&graph.sets[*i], &set))
+        .collect();
     let places: Vec<String> = whole.into_iter().map(one).collect();
     if graph.sets.len() == 1 {
         return Ok(places.concat().into());

@@ -42,7 +42,9 @@ impl Buffers {
         self.session.files.set_of(gfid)?.ready()?;
         let buffer = self.files.lock().entry(gfid).or_default().clone();
         let mut buffer = buffer.lock();
-        if buffer.offset + buffer.data.len() as u64 != offset || buffer.data.len() + data.len() > PIECE {
+        if buffer.offset + buffer.data.len() as u64 != offset
+            || buffer.data.len() + data.len() > PIECE
+        {
             self.send(gfid, &mut buffer)?;
             buffer.offset = offset;
         }

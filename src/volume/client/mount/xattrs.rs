@@ -12,7 +12,13 @@ use crate::volume::rpc::Fop;
 use crate::volume::xattr;
 
 impl Fs {
-    pub(super) fn set_xattr(&self, ino: INodeNo, name: &OsStr, value: &[u8], flags: i32) -> Result<(), i32> {
+    pub(super) fn set_xattr(
+        &self,
+        ino: INodeNo,
+        name: &OsStr,
+        value: &[u8],
+        flags: i32,
+    ) -> Result<(), i32> {
         let known = self.0.inodes.get(ino.0)?;
         let (gfid, key) = (known.gfid, blob(name));
         if xattr::is_internal(&key) {
@@ -36,7 +42,8 @@ impl Fs {
 
     pub(super) fn list_xattrs(&self, ino: INodeNo) -> Result<Bytes, i32> {
         let gfid = self.gfid(ino)?;
-        let all = self.0.session.files.tell(gfid, &Fop::Xattrs { gfid, internal: false })?.xattrs()?;
+        let all =
+            self.0.session.files.tell(gfid, &Fop::Xattrs { gfid, internal: false })?.xattrs()?;
         Ok(all.iter().flat_map(|(k, _)| k.iter().copied().chain([0])).collect())
     }
 

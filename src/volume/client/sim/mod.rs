@@ -37,7 +37,8 @@ struct Post {
 
 impl Outbox for Post {
     fn send(&self, message: &ToClient, payload: &[u8]) {
-        let letter = (self.client, self.kid, self.epoch, message.clone(), Bytes::copy_from_slice(payload));
+        let letter =
+            (self.client, self.kid, self.epoch, message.clone(), Bytes::copy_from_slice(payload));
         self.mail.lock().push(letter);
     }
 }
@@ -90,7 +91,10 @@ impl Sim {
     pub fn new(root: &std::path::Path, bricks: usize, clients: usize) -> Arc<Self> {
         let dirs: Vec<PathBuf> = (0..bricks).map(|i| root.join(format!("b{i}"))).collect();
         dirs.iter().for_each(|d| std::fs::create_dir_all(d).unwrap());
-        let link = || Client { links: (0..bricks).map(|_| Link::default()).collect(), ..Client::default() };
+        let link = || Client {
+            links: (0..bricks).map(|_| Link::default()).collect(),
+            ..Client::default()
+        };
         let state = State {
             bricks: vec![None; bricks],
             clients: (0..clients).map(|_| link()).collect(),
@@ -110,7 +114,11 @@ impl Sim {
 
     pub fn set(self: &Arc<Self>, client: usize) -> Set {
         let bricks = self.state.lock().bricks.len();
-        Set::new(Shape::of(&volume(bricks, bricks), 0), Arc::new(SimWire { sim: self.clone(), client }), None)
+        Set::new(
+            Shape::of(&volume(bricks, bricks), 0),
+            Arc::new(SimWire { sim: self.clone(), client }),
+            None,
+        )
     }
 
     /// A number that grows with everything that happens.
@@ -127,7 +135,8 @@ impl Sim {
         if state.bricks[i].is_some() {
             return;
         }
-        state.bricks[i] = Some(Arc::new(Brick::new(Store::open(&state.dirs[i], Gfid([7; 16])).unwrap())));
+        state.bricks[i] =
+            Some(Arc::new(Brick::new(Store::open(&state.dirs[i], Gfid([7; 16])).unwrap())));
         drop(state);
         let clients = self.state.lock().clients.len();
         (0..clients).for_each(|client| self.connect(client, i));
@@ -230,9 +239,13 @@ impl Sim {
                 return;
             }
             let ready = |c: &Client| {
-                !c.done && c.sleeps_for.as_ref().is_some_and(|ids| ids.iter().all(|id| c.answers.contains_key(id)))
+                !c.done
+                    && c.sleeps_for
+                        .as_ref()
+                        .is_some_and(|ids| ids.iter().all(|id| c.answers.contains_key(id)))
             };
-            let go: Vec<usize> = (0..state.clients.len()).filter(|i| ready(&state.clients[*i])).collect();
+            let go: Vec<usize> =
+                (0..state.clients.len()).filter(|i| ready(&state.clients[*i])).collect();
             let mail: Vec<(usize, usize)> = (0..state.clients.len())
                 .flat_map(|c| (0..state.bricks.len()).map(move |k| (c, k)))
                 .filter(|(c, k)| !state.clients[*c].links[*k].queue.is_empty())

@@ -66,11 +66,15 @@ fn work(sim: &Sim, set: &Set, client: usize, mut chance: StdRng, record: &Mutex<
                 // Noted before it is tried: it may reach the bricks although this client dies.
                 let pending = Op { began, ended: u64::MAX, acknowledged: false, value };
                 record.lock().writes.entry(gfid).or_default().push(pending);
-                let done = set.change_data(gfid, &fop, &data).is_ok() && set.sync(gfid, false).is_ok();
+                let done =
+                    set.change_data(gfid, &fop, &data).is_ok() && set.sync(gfid, false).is_ok();
                 let alive = done && !sim.is_dead(client);
                 if alive
-                    && let Some(op) =
-                        record.lock().writes.get_mut(&gfid).and_then(|w| w.iter_mut().find(|o| o.value == value))
+                    && let Some(op) = record
+                        .lock()
+                        .writes
+                        .get_mut(&gfid)
+                        .and_then(|w| w.iter_mut().find(|o| o.value == value))
                 {
                     *op = note(true, value);
                 }
@@ -86,10 +90,15 @@ fn work(sim: &Sim, set: &Set, client: usize, mut chance: StdRng, record: &Mutex<
                 let at = record.lock().names.entry(name.clone()).or_default().len();
                 let pending = Op { began, ended: u64::MAX, acknowledged: false, value: 0 };
                 record.lock().names.entry(name.clone()).or_default().push((pending, makes));
-                let outcome =
-                    if makes { make(set, &name, Gfid::random()) } else { set.unlink(Gfid::ROOT, &name, false) };
-                let sure =
-                    matches!((makes, outcome), (_, Ok(())) | (true, Err(libc::EEXIST)) | (false, Err(libc::ENOENT)));
+                let outcome = if makes {
+                    make(set, &name, Gfid::random())
+                } else {
+                    set.unlink(Gfid::ROOT, &name, false)
+                };
+                let sure = matches!(
+                    (makes, outcome),
+                    (_, Ok(())) | (true, Err(libc::EEXIST)) | (false, Err(libc::ENOENT))
+                );
                 if sure && !sim.is_dead(client) {
                     record.lock().names.entry(name).or_default()[at].0 = note(true, 0);
                 }
@@ -214,12 +223,14 @@ fn alone(sim: &Arc<Sim>, sets: &[Arc<Set>], client: usize, act: &mut (dyn FnMut(
 fn check(seed: u64, sim: &Sim, set: &Set, record: &Record) {
     for n in 0..2 {
         let gfid = file(n);
-        let copies: Vec<Vec<u8>> =
-            (0..3).map(|b| std::fs::read(sim.dir(b).join(format!("f{n}"))).unwrap_or_default()).collect();
+        let copies: Vec<Vec<u8>> = (0..3)
+            .map(|b| std::fs::read(sim.dir(b).join(format!("f{n}"))).unwrap_or_default())
+            .collect();
         for b in 1..3 {
             assert_eq!(copies[0], copies[b], "seed {seed}: copies of f{n} differ after healing");
         }
-        let value = read(set, gfid).unwrap_or_else(|e| panic!("seed {seed}: f{n} cannot be read: errno {e}"));
+        let value = read(set, gfid)
+            .unwrap_or_else(|e| panic!("seed {seed}: f{n} cannot be read: errno {e}"));
         let writes = record.writes.get(&gfid).cloned().unwrap_or_default();
         let end = Op { began: u64::MAX - 1, ended: u64::MAX, acknowledged: true, value };
         let reads = record.reads.get(&gfid).cloned().unwrap_or_default();
@@ -233,7 +244,11 @@ fn check(seed: u64, sim: &Sim, set: &Set, record: &Record) {
 /// Nobody sees a value that an acknowledged write had replaced before.
 fn not_stale(seed: u64, n: usize, seen: &Op, writes: &[Op]) {
     let written = writes.iter().find(|w| w.value == seen.value);
-    assert!(written.is_some() || seen.value == 0, "seed {seed}: f{n} shows {}, which nobody wrote", seen.value);
+    assert!(
+        written.is_some() || seen.value == 0,
+        "seed {seed}: f{n} shows {}, which nobody wrote",
+        seen.value
+    );
     let ended = written.map_or(0, |w| w.ended);
     let newer = writes.iter().find(|w| w.acknowledged && w.began > ended && w.ended < seen.began);
     assert!(
@@ -247,16 +262,24 @@ fn not_stale(seed: u64, n: usize, seen: &Op, writes: &[Op]) {
 /// Copies have the same names, and the last acknowledged change of a name holds unless a later one was tried.
 fn names(seed: u64, sim: &Sim, set: &Set, record: &Record) {
     let listing = |b: usize| -> Vec<String> {
-        let all = std::fs::read_dir(sim.dir(b)).unwrap().map(|e| e.unwrap().file_name().into_string().unwrap());
+        let all = std::fs::read_dir(sim.dir(b))
+            .unwrap()
+            .map(|e| e.unwrap().file_name().into_string().unwrap());
         let mut all: Vec<String> = all.filter(|n| !n.starts_with(".glusterfs")).collect();
         all.sort();
         all
     };
     for b in 1..3 {
-        assert_eq!(listing(0), listing(b), "seed {seed}: bricks 0 and {b} have different names after healing");
+        assert_eq!(
+            listing(0),
+            listing(b),
+            "seed {seed}: bricks 0 and {b} have different names after healing"
+        );
     }
     for (name, changes) in &record.names {
-        let Some((last, makes)) = changes.last().filter(|(op, _)| op.acknowledged) else { continue };
+        let Some((last, makes)) = changes.last().filter(|(op, _)| op.acknowledged) else {
+            continue;
+        };
         let is_there = set.lookup(Gfid::ROOT, name).is_ok();
         assert_eq!(is_there, *makes, "seed {seed}: {name:?} after {last:?}");
     }
