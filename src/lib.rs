@@ -27,7 +27,9 @@
 mod as_root;
 pub mod cli;
 pub mod container;
+mod files;
 pub mod fuse;
+pub mod i18n;
 pub mod keeper;
 pub mod lab;
 pub mod raft;

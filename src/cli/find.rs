@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::i18n::Texts;
 use crate::lab::{Course, Lab, Lang, Step, Text};
 use crate::tools::output::texts;
-use crate::tui::text::Texts;
 
 /// The lab with this number or name, or with these words in its name or title.
 pub fn find_lab<'a>(course: &'a Course, said: &str) -> Result<&'a Arc<Lab>, String> {

@@ -12,13 +12,13 @@ use clap::Parser;
 
 use super::fail;
 use super::find::find_lab;
+use crate::i18n::Texts;
 use crate::lab::{Course, Lab};
 use crate::report::copied_work::compare;
 use crate::report::grade::{Grade, grade, none_joined, unreadable};
 use crate::report::grade_formats;
 use crate::report::hand_in::is_litter;
 use crate::tools::output::texts;
-use crate::tui::text::Texts;
 
 /// A file that is larger is no hand-in, in bytes.
 const MOST: u64 = 16 << 20;

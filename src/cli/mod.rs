@@ -70,6 +70,7 @@ struct Chosen {
 
 /// The program: finds the tool by its own name or the verb by its first argument, and runs it.
 pub fn main() -> ExitCode {
+    crate::i18n::select(|| *texts());
     let mut args: Vec<OsString> = std::env::args_os().collect();
     if let Ok(name) = std::ffi::CString::new(own_name().into_encoded_bytes()) {
         // `pgrep` and `top` go by this; without it they would say the program's own name.

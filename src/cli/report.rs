@@ -15,13 +15,13 @@ use ratatui::text::Line;
 
 use super::fail;
 use super::find::find_lab;
+use crate::i18n::Texts;
 use crate::lab::progress::{self, Progress, State, Student, seed_of};
 use crate::lab::{Course, sealed_log};
 use crate::report::hand_in::{self, Cover, GENERATOR, HandIn};
 use crate::report::{document, html, markdown};
 use crate::tools::output::texts;
 use crate::tui::shell::UTF_8;
-use crate::tui::text::Texts;
 use crate::tui::wrap::wrap;
 
 /// Programs that print a page to a PDF file, all with Chromium's arguments.

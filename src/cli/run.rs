@@ -10,6 +10,7 @@ use clap::Parser;
 use fluent_bundle::FluentValue;
 
 use super::enter::refused;
+use crate::i18n::Texts;
 use crate::lab::Stage;
 use crate::lab::keeper_stage::Live;
 use crate::sandbox::{
@@ -17,7 +18,6 @@ use crate::sandbox::{
     world_folder::Place,
 };
 use crate::tools::output::texts;
-use crate::tui::text::Texts;
 use crate::world::command::Command as Ask;
 use crate::world::raft::Node;
 

@@ -100,7 +100,9 @@ impl Spec {
             "cap.drop" if value.split_whitespace().all(is_dropped) => {}
             // A container has the device nodes of the list, whatever is said about them.
             key => {
-                return Ok(key.starts_with("cgroup.devices.") || key.starts_with("cgroup2.devices."));
+                return Ok(
+                    key.starts_with("cgroup.devices.") || key.starts_with("cgroup2.devices.")
+                );
             }
         }
         Ok(true)

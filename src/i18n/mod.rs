@@ -1,24 +1,51 @@
-//! Every word on the screen, in the person's language.
+//! Translations: every message that a user reads, in English and Chinese.
 //!
-//! The texts are Fluent files in `assets/locales`, built into the program. A text that a language lacks is taken from
-//! English; one that English lacks shows its own name, so that a gap is seen and never empty.
+//! Messages are Fluent files in `assets/locales/LANGUAGE/`, one file for each area of the program,
+//! and are compiled into the binary. A message that is missing in one language falls back to
+//! English. A message that is missing in English shows its id, so the gap is visible.
 
-use std::sync::LazyLock;
+mod lang;
+mod message;
+
+use std::sync::{LazyLock, OnceLock};
 
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentError, FluentResource, FluentValue};
 
-use crate::lab::Lang;
+pub use lang::Lang;
+pub use message::Message;
+
+/// Concatenates the Fluent files of one language.
+macro_rules! catalog {
+    ($tag:literal) => {
+        catalog!($tag: "common" "screen" "report" "cli" "doctor" "world" "raft" "lab"
+            "union" "volume" "gluster" "container" "machines")
+    };
+    ($tag:literal: $($area:literal)*) => {
+        concat!($(include_str!(concat!("../../assets/locales/", $tag, "/", $area, ".ftl"))),*)
+    };
+}
 
 /// The languages there are: tag, own name, texts.
-const LANGUAGES: &[(&str, &str, &str)] = &[
-    ("en", "English", include_str!("../../assets/locales/en.ftl")),
-    ("zh-CN", "简体中文", include_str!("../../assets/locales/zh-CN.ftl")),
-];
+const LANGUAGES: &[(&str, &str, &str)] =
+    &[("en", "English", catalog!("en")), ("zh-CN", "简体中文", catalog!("zh-CN"))];
 
 /// Their texts, each read when it is first needed.
 static BUNDLES: [LazyLock<FluentBundle<FluentResource>>; 2] =
     [LazyLock::new(|| bundle(0)), LazyLock::new(|| bundle(1))];
+
+/// The language that the user selected; see [`select`].
+static SELECTED: OnceLock<fn() -> Texts> = OnceLock::new();
+
+/// Sets how [`current`] finds the user's language. The function runs only when a message is needed.
+pub(crate) fn select(language: fn() -> Texts) {
+    let _ = SELECTED.set(language);
+}
+
+/// Returns the messages in the user's language: the selected one, or else that of the locale.
+pub(crate) fn current() -> Texts {
+    SELECTED.get().map_or_else(Texts::of_environment, |language| language())
+}
 
 /// The texts of one language, by its place among them.
 #[derive(Clone, Copy, Default)]

@@ -8,35 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// A language of the course.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
-pub enum Lang {
-    /// Simplified Chinese.
-    #[default]
-    #[serde(rename = "zh-CN")]
-    ZhCn,
-    /// English.
-    #[serde(rename = "en")]
-    En,
-}
-
-impl Lang {
-    /// Every language, the first one first.
-    pub const ALL: [Self; 2] = [Self::ZhCn, Self::En];
-
-    /// The tag that names files and settings: `zh-CN`, `en`.
-    pub fn tag(self) -> &'static str {
-        match self {
-            Self::ZhCn => "zh-CN",
-            Self::En => "en",
-        }
-    }
-
-    /// The language of a tag or of a POSIX locale (`zh_CN.UTF-8`); English if it is neither.
-    pub fn from_tag(tag: &str) -> Self {
-        if tag.to_ascii_lowercase().starts_with("zh") { Self::ZhCn } else { Self::En }
-    }
-}
+pub use crate::i18n::Lang;
 
 /// One text in every language that has it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

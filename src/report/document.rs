@@ -9,12 +9,12 @@ use super::hand_in::HandIn;
 use super::pictures::{self, Picture};
 use super::points::{self, Standing};
 use super::story::{self, Sentence, Typed};
+use crate::i18n::Texts;
 use crate::lab::check::Kind;
 use crate::lab::evidence::Page;
 use crate::lab::progress::{Record, State, StepRecord};
 use crate::lab::session::{Outcome, QuestionLine};
 use crate::lab::{Course, Lab, Lang, View, vars};
-use crate::tui::text::Texts;
 
 pub struct Paper {
     /// Whose it is, of which day, with how many points and explanations: each behind the word for it.

@@ -14,11 +14,11 @@ use serde::Serialize;
 use super::document;
 use super::hand_in::{HandIn, checksums};
 use super::points::{self, Standing};
+use crate::i18n::Texts;
 use crate::lab::evidence::Page;
 use crate::lab::progress::{State, seed_of};
 use crate::lab::session::Outcome;
 use crate::lab::{Course, Lab, vars};
-use crate::tui::text::Texts;
 
 /// Half a year, in seconds: what is older was done in another course.
 const LONG: u64 = 182 * 86400;
@@ -175,7 +175,11 @@ pub fn grade(file: &str, bytes: &[u8], course: &Course, key: &str, texts: &Texts
     let hand_in = match HandIn::open(bytes) {
         Ok(hand_in) => hand_in,
         Err(why) => {
-            return Grade { checksum, holds: checksums(bytes), ..unreadable(file, &texts.get(why)) };
+            return Grade {
+                checksum,
+                holds: checksums(bytes),
+                ..unreadable(file, &texts.get(why))
+            };
         }
     };
     let lang = texts.lang();

@@ -7,8 +7,8 @@ use unicode_width::UnicodeWidthStr;
 use super::document::explained;
 use super::escaped;
 use super::grade::{Doubt, Grade, Step};
+use crate::i18n::Texts;
 use crate::lab::Course;
-use crate::tui::text::Texts;
 use crate::tui::width::plain;
 use crate::tui::wrap::wrap;
 

@@ -14,7 +14,7 @@ use super::points::points;
 use super::story::{Sentence, Typed};
 use super::svg::{Palette, svg};
 use super::{clipped, escaped, moment};
-use crate::tui::text::Texts;
+use crate::i18n::Texts;
 
 /// An output with longer lines is set smaller, in columns.
 const WIDE: usize = 96;

@@ -6,7 +6,7 @@ use super::hand_in::GENERATOR;
 use super::pictures::Picture;
 use super::points::points;
 use super::story::{Sentence, Typed};
-use crate::tui::text::Texts;
+use crate::i18n::Texts;
 
 /// The Markdown of a report.
 pub fn markdown(paper: &Paper, texts: &Texts) -> String {

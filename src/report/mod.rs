@@ -25,7 +25,7 @@ pub mod svg;
 
 use fluent_bundle::FluentValue;
 
-use crate::tui::text::Texts;
+use crate::i18n::Texts;
 use crate::tui::width::plain;
 use crate::world::date::civil;
 

@@ -6,6 +6,7 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 
 use super::story;
+use crate::i18n::Texts;
 use crate::lab::Picture as About;
 use crate::lab::evidence::Evidence;
 use crate::raft::RaftEvent;
@@ -14,7 +15,6 @@ use crate::tui::Ui;
 use crate::tui::panes::events::describe;
 use crate::tui::panes::ground;
 use crate::tui::scene::Scene;
-use crate::tui::text::Texts;
 use crate::tui::theme::{Depth, Paint, Theme};
 use crate::world::{Event, What, World};
 

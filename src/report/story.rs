@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::container::ContainerEvent;
+use crate::i18n::Texts;
 use crate::lab::evidence::Evidence;
 use crate::raft::{EntryView, RaftEvent, Role};
 use crate::tui::panes::events::describe;
-use crate::tui::text::Texts;
 use crate::union::UnionEvent;
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, Process, lived};

@@ -7,7 +7,7 @@ const COMMANDS: &str = "\
     lab redis-cli sudo su apt apt-get systemctl service getfattr setfattr gluster glusterd glusterfs glusterfsd \
     add-apt-repository lsmod modprobe ssh nano vi vim lxc-attach lxc-autostart lxc-checkconfig lxc-clone lxc-console lxc-copy \
     lxc-create lxc-destroy lxc-execute lxc-freeze lxc-info lxc-ls lxc-monitor lxc-snapshot lxc-start lxc-stop lxc-top \
-    lxc-unfreeze lxc-wait";
+    lxc-unfreeze lxc-wait lxc-cgroup lxc-config";
 
 /// The names in [`BIN`], each a link to the program beside them.
 pub fn commands() -> impl Iterator<Item = &'static str> {

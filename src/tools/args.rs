@@ -9,9 +9,9 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::error::ContextKind;
 use clap::{Command, Parser};
 
+use crate::i18n::Texts;
 use crate::lab::Lang;
 use crate::tools::output::{say, texts, told};
-use crate::tui::text::Texts;
 
 /// Parses a verb's arguments with clap; where they are not to be had it prints help or the usage error, and ends the program.
 pub fn parse<T: Parser>(name: &str, args: &[OsString]) -> T {

@@ -7,8 +7,8 @@ use std::sync::LazyLock;
 
 use fluent_bundle::FluentValue;
 
+use crate::i18n::Texts;
 use crate::tui::Settings;
-use crate::tui::text::Texts;
 use crate::tui::width::plain;
 
 /// Writes to standard output; a reader that went away (`| head`) is no failure. On a terminal no name does more than to be read.

@@ -2,6 +2,8 @@
 
 #![allow(dead_code, missing_docs, reason = "each test program uses its part")]
 
+pub mod skip;
+
 use std::ffi::OsStr;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -32,7 +34,7 @@ pub fn everybody() -> Vec<Who> {
     if nix::unistd::geteuid().is_root() {
         vec![Who::Root, Who::User]
     } else {
-        eprintln!("skipped: the tests as root, for this is an ordinary user");
+        skip::skip("the part that runs as root needs root");
         vec![Who::User]
     }
 }

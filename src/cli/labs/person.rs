@@ -13,13 +13,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use self::glass::Glass;
+use crate::i18n::Texts;
 use crate::lab::check::question::Options;
 use crate::lab::progress::{self, Progress, Student};
 use crate::lab::prove::Proof;
 use crate::lab::session::{Outcome, QuestionLine};
 use crate::lab::{Lab, Lang, Step, View, text, vars};
 use crate::tui::digits;
-use crate::tui::text::Texts;
 
 /// So long without anything to do, or with a check that fails though all is done, is a dead end.
 const PATIENCE: Duration = Duration::from_secs(120);

@@ -19,6 +19,14 @@ use std::process::ExitCode;
 
 use crate::volume::glusterd::ServerPaths;
 
+/// The commands of this module, by the name that each has on a world's `PATH`.
+pub(super) const TOOLS: &[(&str, super::Verb)] = &[
+    ("gluster", main),
+    ("glusterd", glusterd::main),
+    ("glusterfs", glusterfs::main),
+    ("glusterfsd", glusterfsd::main),
+];
+
 pub fn main(args: &[OsString]) -> ExitCode {
     // SAFETY: no handler is replaced by one of ours. A reader that went away (`| head`) ends the command in silence.
     unsafe { libc::signal(libc::SIGPIPE, libc::SIG_DFL) };

@@ -18,6 +18,9 @@ use crate::tools::output::{say, texts, told};
 use crate::world::command::{Command, VERBS};
 use crate::world::{client::Client, wire};
 
+/// The commands of this module, by the name that each has on a world's `PATH`.
+pub(super) const TOOLS: &[(&str, super::Verb)] = &[("lab", main)];
+
 /// What is to be said; or the exit code, and why it failed.
 type Outcome = Result<String, (u8, String)>;
 

@@ -16,6 +16,18 @@ use std::process::ExitCode;
 use super::args::{own_name, parse};
 use crate::container::runtime::store::ContainerDir;
 
+/// The commands of this module, by the name that each has on a world's `PATH`.
+pub(super) const TOOLS: &[(&str, super::Verb)] = &[
+    ("lxc-attach", attach::attach),
+    ("lxc-copy", copy::copy),
+    ("lxc-create", create::create),
+    ("lxc-destroy", create::destroy),
+    ("lxc-info", ls::info),
+    ("lxc-ls", ls::ls),
+    ("lxc-start", start::start),
+    ("lxc-stop", stop::stop),
+];
+
 /// The container that a command is about: `-n NAME`, or a word.
 #[derive(clap::Args, Debug)]
 struct Which {

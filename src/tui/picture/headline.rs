@@ -4,10 +4,10 @@ use fluent_bundle::FluentValue;
 
 use super::node_state::{self, reaches};
 use super::partition;
+use crate::i18n::Texts;
 use crate::raft::{EntryView, RaftEvent, Role};
 use crate::tui::panes::events::{decides, describe, matter, written};
 use crate::tui::scene::Scene;
-use crate::tui::text::Texts;
 use crate::world::event::LinkRule;
 use crate::world::raft::Node;
 use crate::world::{Event, Name, What, World};

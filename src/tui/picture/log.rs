@@ -6,8 +6,8 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
 use super::canvas::Canvas;
+use crate::i18n::Texts;
 use crate::raft::{EntryView, Index, Term};
-use crate::tui::text::Texts;
 use crate::tui::theme::{Paint, Theme};
 use crate::tui::width::{clip, columns, head, left};
 use crate::world::World;

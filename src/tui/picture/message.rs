@@ -3,8 +3,8 @@
 
 use ratatui::style::{Modifier, Style};
 
+use crate::i18n::Texts;
 use crate::raft::{Index, Term};
-use crate::tui::text::Texts;
 use crate::tui::theme::{Paint, Theme};
 use crate::tui::width::clip;
 use crate::world::event::Message;

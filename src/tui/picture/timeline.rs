@@ -8,9 +8,9 @@ use ratatui::layout::Rect;
 
 use super::canvas::Canvas;
 use super::union::{colour, short};
+use crate::i18n::Texts;
 use crate::raft::Term;
 use crate::tui::scene::Scene;
-use crate::tui::text::Texts;
 use crate::tui::theme::Paint;
 use crate::tui::width::{columns, left};
 use crate::world::World;

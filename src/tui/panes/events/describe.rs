@@ -4,9 +4,9 @@ use fluent_bundle::FluentValue;
 use serde_json::Value;
 
 use crate::container::ContainerEvent;
+use crate::i18n::Texts;
+use crate::i18n::size;
 use crate::raft::{EntryView, RaftEvent, Role};
-use crate::tui::text::Texts;
-use crate::tui::text::size;
 use crate::tui::theme::Paint;
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, LinkRule, Process};

@@ -1,0 +1,25 @@
+# Shared words and command-line usage errors.
+
+length = { $n ->
+    [one] one word
+   *[other] { $n } words
+}
+
+list-more = { $name },{" "}
+list-last = { $before } and { $last }
+usage = usage: { $usage }
+usage-UnknownArgument = `{ $arg }` is not expected here; `{ $name } --help` shows what is
+usage-InvalidSubcommand = there is no `{ $command }`; `{ $name } --help` shows what there is
+usage-InvalidValue = `{ $value }` does not fit { $arg }; possible are: { $valid }
+usage-ValueValidation = `{ $value }` does not fit { $arg }; `{ $name } --help` tells what does
+usage-no-value = { $arg } needs a value; `{ $name } --help` tells which
+usage-MissingRequiredArgument = missing: { $arg }
+usage-ArgumentConflict = { $arg } and { $other } exclude each other
+
+# Files
+file-io = { $path }: { $why }
+file-too-large = { $path } is larger than the limit of { $limit }; check that it is the right file
+file-not-text = { $path } is not a text file; save it as plain text (UTF-8)
+file-newer = { $path } has format version { $found }, but this release reads only up to version { $supported }; upgrade Terrarium. The file was not changed.
+file-damaged = { $path } cannot be read ({ $why }); correct it, or move it away to start without it. The file was not changed.
+file-encoding-assumed = { $path } is not UTF-8; it was read as { $encoding }. If the text looks wrong, save the file as UTF-8.
