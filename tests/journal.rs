@@ -1,4 +1,4 @@
-//! The world is a fold over its journal: replaying it gives the same picture.
+//! Replaying a world's journal reconstructs its state.
 
 mod common;
 
@@ -12,17 +12,17 @@ use terrarium::world::event::{Link, Process};
 use terrarium::world::volume::Step;
 use terrarium::world::{Event, What, World, journal, moment};
 
-/// What the journal on disk adds up to, event by event up to `seq`.
+/// Returns the state after applying the journal's events up to `seq`.
 fn folded(events: &[terrarium::world::Event], seq: u64) -> World {
     let mut world = World::default();
     events.iter().filter(|event| event.seq <= seq).for_each(|event| world.apply(event));
     world
 }
 
-/// Nodes are elected, killed and cut off, a client writes: then a watcher's snapshot, and the fold over the journal up
-/// to the same event, are equal; and so is the fold of a watcher that saw every event since.
+/// After elections, kills, cuts and writes, three states are equal: a watcher's snapshot, the
+/// journal replayed to the same event, and the state of a watcher that applied every event.
 #[test]
-fn replay_gives_the_same_picture() {
+fn replay_gives_the_same_state() {
     for who in everybody() {
         let home = Home::of(who);
         let script = "lab speed 0.5; lab client n1 SET x 5; lab kill n2; lab cut n1 n3; lab heal; lab start n2; \
@@ -48,7 +48,7 @@ fn replay_gives_the_same_picture() {
             events.iter().zip(1..).all(|(event, n)| event.seq == n),
             "{who:?}: no event is missing"
         );
-        // What was done for a command names it.
+        // An event that a command caused names that command.
         let is = |event: &&Event, text: &str| matches!(&event.what, What::Command { text: same, .. } if same == text);
         let command = |text| events.iter().find(|event| is(event, text)).map(|event| &event.id);
         let cause = |of: fn(&What) -> bool| {
@@ -75,7 +75,7 @@ fn replay_gives_the_same_picture() {
             picture.apply(&event);
         }
         assert_eq!(*picture, folded(&events, last), "{who:?}");
-        // A second watch takes the place of the first: no event comes twice.
+        // A second watch replaces the first, so no event arrives twice.
         let (told, seen) = channel();
         client.watch(move |update| drop(told.send(update))).unwrap();
         let Ok(Update::Snapshot(again)) = seen.recv() else {
@@ -91,7 +91,8 @@ fn replay_gives_the_same_picture() {
     }
 }
 
-/// What is shared of the world that runs is the end of its journal; what of a file is missing or is none is told.
+/// A moment file holds the end of the running world's journal. Truncated and foreign files are
+/// reported.
 fn a_moment_is_shared(home: &Home, journal: &Path) {
     let wrote = home.terrarium(["moment", "shared"]).output().unwrap();
     assert!(wrote.status.success(), "{}", err(&wrote));
@@ -110,12 +111,12 @@ fn a_moment_is_shared(home: &Home, journal: &Path) {
     assert!(moment::read(&file).is_err());
 }
 
-/// The way of a write through a volume, told by its mount and by three bricks, each by its own line to the keeper: however the
-/// reports overtake each other, in the picture a cause stands before its effect.
+/// A mount and three bricks report one write over separate connections. However the reports are
+/// reordered, each cause precedes its effect in the state.
 #[test]
-fn a_cause_stands_before_its_effect() {
+fn a_cause_precedes_its_effect() {
     if std::fs::OpenOptions::new().write(true).open("/dev/fuse").is_err() {
-        eprintln!("skipped: /dev/fuse cannot be opened");
+        common::skip::skip("/dev/fuse cannot be opened");
         return;
     }
     let home = Home::of(*everybody().last().expect("somebody"));
@@ -129,7 +130,7 @@ fn a_cause_stands_before_its_effect() {
     assert!(output.status.success(), "{}{}", out(&output), err(&output));
     let mut events =
         journal::read(&home.state().join("terrarium/worlds/way/disk/keeper/journal")).unwrap().1;
-    // The mount's line is the slowest.
+    // The mount's connection is the slowest.
     events.sort_by_key(|event| event.who.starts_with("mount:"));
     let world = folded(&events, u64::MAX);
     assert!(world.recent.iter().is_sorted_by_key(|event| event.at));
@@ -156,9 +157,10 @@ fn a_cause_stands_before_its_effect() {
     }
 }
 
-/// Nobody tells of a container that was made with mkdir, nor of a file that was put into a branch past the union: the disks are read.
+/// No process reports a container that was made with mkdir, or a file that was written directly
+/// into a branch. The keeper finds them by reading the disks.
 #[test]
-fn what_lies_on_the_disks_is_in_the_picture() {
+fn disk_contents_are_part_of_the_state() {
     for who in everybody() {
         let home = Home::of(who);
         let script = "cd /srv; mkdir -p /var/lib/lxc/made a b u; touch /var/lib/lxc/made/config; \

@@ -76,7 +76,7 @@ fn a_bad_lab_says_where_and_what() {
             "explode leader",
             "lab.yaml:6:19: steps[0].setup[1]: `explode leader` is not a command: there is no command `explode`",
         ),
-        ("kill leader", "kill", "`kill` is not a command: `kill` does not fit `kill WHO…`"),
+        ("kill leader", "kill", "`kill` is not a command: `kill` does not match `kill WHO…`"),
         ("20s", "20 seconds", "`20 seconds` is not a time, expected one like 500ms, 20s or 2m"),
         (
             "clock: frozen",

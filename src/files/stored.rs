@@ -23,6 +23,36 @@ pub(crate) fn check_version(path: &Path, found: u64) -> Result<(), FileError> {
     Ok(())
 }
 
+/// The file that holds the format version of a folder.
+const MARKER: &str = "format";
+
+/// Returns the format version of a folder, or `None` if it has no marker. Fails if the version is
+/// newer than this release or is unreadable.
+pub(crate) fn check_folder(dir: &Path) -> Result<Option<u64>, FileError> {
+    let path = dir.join(MARKER);
+    let text = match text::read(&path, 64) {
+        Err(error) if error.is_not_found() => return Ok(None),
+        other => other?.text,
+    };
+    // The marker is not synced, so a power failure can leave it empty.
+    if text.is_empty() {
+        return Ok(None);
+    }
+    let damaged = |error| FileError::new(&path, Problem::Damaged(format!("{error}")));
+    let version = text.trim().parse::<u64>().map_err(damaged)?;
+    check_version(&path, version).map(|()| Some(version))
+}
+
+/// Marks a folder with the current format version, unless [`check_folder`] fails.
+pub(crate) fn mark_folder(dir: &Path) -> Result<(), FileError> {
+    if check_folder(dir)? == Some(FORMAT) {
+        return Ok(());
+    }
+    let path = dir.join(MARKER);
+    std::fs::write(&path, format!("{FORMAT}\n"))
+        .map_err(|error| FileError::new(&path, Problem::Io(error)))
+}
+
 /// Reads a JSON object of at most `limit` bytes. Returns `None` if the file does not exist.
 pub(crate) fn read<T: DeserializeOwned>(path: &Path, limit: u64) -> Result<Option<T>, FileError> {
     let text = match text::read(path, limit) {

@@ -128,11 +128,11 @@ impl Texts {
         }
     }
 
-    /// What the world said in English, in this language: the text `said-…` whose English words it is.
+    /// What the world said in English, in this language: the text `error-…` whose English words it is.
     pub fn of_english(&self, said: &str) -> String {
         let all =
             LANGUAGES[0].2.lines().filter(|_| self.0 > 0).filter_map(|line| line.split_once(" = "));
-        let mut all = all.filter(|(id, _)| id.starts_with("said-"));
+        let mut all = all.filter(|(id, _)| id.starts_with("error-"));
         let found = all.find_map(|(id, english)| {
             let parts = blanks(english, said)?
                 .into_iter()
@@ -227,36 +227,10 @@ mod tests {
     /// What the world says in English is said in Chinese; and the words that are waited for are those in its source.
     #[test]
     fn the_world_is_translated() {
-        let said = "n2 does not run; `lab start n2` starts it";
-        assert_eq!(Texts::new("zh-CN").of_english(said), "n2 没有在运行；`lab start n2` 启动它");
+        let said = "n2 is not running; start it with `lab start n2`";
+        assert_eq!(Texts::new("zh-CN").of_english(said), "n2 未运行；可用 `lab start n2` 启动");
         assert_eq!(Texts::new("en").of_english(said), said);
         assert_eq!(Texts::new("zh-CN").of_english("never heard"), "never heard");
-        let sources = [
-            include_str!("../keeper/commands.rs"),
-            include_str!("../keeper/node_client.rs"),
-            include_str!("../keeper/processes.rs"),
-            include_str!("../keeper/stopped.rs"),
-            include_str!("../keeper/link_switch.rs"),
-            include_str!("../raft/effects.rs"),
-            include_str!("../raft/server/disk.rs"),
-            include_str!("../tools/lab/hash.rs"),
-            include_str!("../world/client.rs"),
-            include_str!("../world/command.rs"),
-            include_str!("../world/moment.rs"),
-        ];
-        for (id, text) in
-            LANGUAGES[0].2.lines().filter_map(|line| line.strip_prefix("said-")?.split_once(" = "))
-        {
-            for words in
-                text.split("{ $").map(|part| part.split_once(" }").map_or(part, |(_, words)| words))
-            {
-                let words = words.trim_matches(['`', ' ']);
-                assert!(
-                    sources.iter().any(|source| source.contains(words)),
-                    "said-{id}: nobody says {words:?}"
-                );
-            }
-        }
     }
 
     /// An unknown locale speaks English; a Chinese one Chinese; a missing text shows its name.

@@ -1,6 +1,5 @@
 //! What each [`Command`] does to the world.
 
-use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::rc::Rc;
 use std::time::Duration;
@@ -8,37 +7,36 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::event_log::{self, COMMAND};
-use super::reopen::LAST;
+use super::language::{refusal, refusal_about};
+use super::link_switch::HeldAction;
+use super::servers::is_server;
 use super::stopped::unless_stopped;
 use super::{Keeper, Refusal, node_client};
+use crate::i18n::Message;
 use crate::sandbox::machines;
 use crate::world::command::{Command, Links, Step};
 use crate::world::event::LinkRule;
 use crate::world::wire::Ask;
-use crate::world::world_state::{Process, State};
+use crate::world::world_state::State;
 use crate::world::{Name, What};
 
-/// The nodes' ports: for their peers, and for clients.
+/// The ports on which a node accepts peers and clients.
 const PEER_PORT: u16 = 7400;
 const CLIENT_PORT: u16 = 6379;
 
-fn is_server(name: &str) -> bool {
-    name.starts_with("server") && machines::address(name).is_some()
-}
-
 impl Keeper {
-    /// Carries out a command and records that it was asked for.
+    /// Records a command in the journal and executes it. Read-only commands are not recorded.
     pub(super) async fn carry_out(
         self: &Rc<Self>,
         command: Command,
         by: &str,
     ) -> Result<Value, Refusal> {
         let text = command.to_string();
-        let only_looks = matches!(
+        let is_read_only = matches!(
             command,
             Command::Status | Command::Log(_) | Command::Ask(..) | Command::Server(_)
         );
-        if only_looks {
+        if is_read_only {
             return self.execute(command).await;
         }
         let by = by.to_string();
@@ -54,7 +52,7 @@ impl Keeper {
     async fn execute(self: &Rc<Self>, command: Command) -> Result<Value, Refusal> {
         self.check(&command)?;
         match command {
-            Command::Nodes(count) => self.have_nodes(count).await,
+            Command::Nodes(count) => self.start_nodes(count).await,
             Command::Renew => self.renew().await,
             Command::Start(names) => {
                 let (servers, others): (Vec<Name>, _) =
@@ -88,8 +86,11 @@ impl Keeper {
             Command::Delay(links, ms) => self.rule(&links, |rule| rule.delay_ms = ms).await,
             Command::Loss(links, percent) => self.rule(&links, |rule| rule.loss = percent).await,
             Command::Double(links, percent) => self.rule(&links, |rule| rule.dup = percent).await,
-            Command::Deliver(which) => Ok(json!(self.with_held(&which, true).await?)),
-            Command::Drop(which) => Ok(json!(self.with_held(&which, false).await?)),
+            Command::Deliver(which) => {
+                Ok(json!(self.with_held(&which, HeldAction::Deliver).await?))
+            }
+            Command::Drop(which) => Ok(json!(self.with_held(&which, HeldAction::Drop).await?)),
+            Command::Dup(which) => Ok(json!(self.with_held(&which, HeldAction::Duplicate).await?)),
             Command::Speed(speed) => self.set_clock(speed, self.see(|world| world.frozen)).await,
             Command::Freeze => self.set_clock(self.see(|world| world.speed), true).await,
             Command::Thaw => self.set_clock(self.see(|world| world.speed), false).await,
@@ -110,7 +111,8 @@ impl Keeper {
         }
     }
 
-    /// Refuses, before anything is done, a command that names who is not there, or who cannot be killed, paused or started.
+    /// Rejects a command before it has any effect if it names an unknown process, or one that
+    /// cannot be killed, paused or started.
     fn check(&self, command: &Command) -> Result<(), Refusal> {
         let is_known =
             |name: &Name| is_server(name) || self.see(|world| world.processes.contains_key(name));
@@ -145,42 +147,13 @@ impl Keeper {
         }
     }
 
-    /// Those who are meant. By a server, as when its power fails, all that runs on it; on the one where the person sits, what was
-    /// mounted there and the containers are left out. Of several, those that have ended already are left out.
-    fn all_of(&self, names: &[Name]) -> Vec<Name> {
-        let stays =
-            |p: &Process| p.machine == machines::HOME_MACHINE && LAST.contains(&p.role.as_str());
-        let mut all = Vec::new();
-        for name in names {
-            let on_it =
-                |p: &Process| is_server(name) && p.machine == *name && p.is_alive() && !stays(p);
-            let on_it: Vec<Name> = self.see(|world| {
-                world
-                    .processes
-                    .iter()
-                    .filter(|(_, p)| on_it(p))
-                    .map(|(name, _)| name.clone())
-                    .collect()
-            });
-            all.extend(if on_it.is_empty() { vec![name.clone()] } else { on_it });
-        }
-        let mut seen = BTreeSet::new();
-        all.retain(|name| seen.insert(name.clone()));
-        let lives = |name: &Name| self.signal(name, None).is_ok();
-        if all.iter().any(lives) {
-            all.retain(lives);
-        }
-        all
-    }
-
-    /// Has nodes n1…nN, connected. Their data stay where they were.
-    async fn have_nodes(self: &Rc<Self>, count: usize) -> Result<Value, Refusal> {
+    /// Starts the nodes n1…nN and waits until they connect. Their stored data is kept.
+    async fn start_nodes(self: &Rc<Self>, count: usize) -> Result<Value, Refusal> {
         let names: Vec<Name> = (1..=count).map(|i| format!("n{i}")).collect();
         let present = self.processes.borrow().of_role("node");
         if !present.is_empty() && present != names {
-            return Err(format!(
-                "this world has {} nodes already; open another for {count}",
-                present.len()
+            return Err(refusal(
+                Message::new("error-node-count").with("n", present.len()).with("count", count),
             ));
         }
         for name in &names {
@@ -190,7 +163,7 @@ impl Keeper {
         self.start_all(&names).await
     }
 
-    /// All nodes begin anew: nothing is cut, nothing stands still, and their logs are empty.
+    /// Restarts all nodes with empty logs, after clearing the link rules and thawing the world.
     async fn renew(self: &Rc<Self>) -> Result<Value, Refusal> {
         let names = self.processes.borrow().of_role("node");
         for name in names.iter().filter(|name| self.signal(name, None).is_ok()) {
@@ -212,12 +185,12 @@ impl Keeper {
     }
 
     pub(super) fn node_program(&self, name: &str, all: &[Name]) -> Result<Vec<String>, Refusal> {
-        // Another time another one wins.
+        // Vary the seed with each restart, so that a different node can win the election.
         let seed = self.see(|w| {
             w.seed.wrapping_add(9 * w.processes.get(name).map_or(0, |node| u64::from(node.starts)))
         });
         let address = |name: &str| {
-            machines::address(name).ok_or_else(|| format!("there is no machine {name}"))
+            machines::address(name).ok_or_else(|| refusal_about("error-not-a-node", name))
         };
         let number = all.iter().position(|other| other == name).unwrap_or(0) as u64;
         let mut args: Vec<String> = ["node", "--name", name].map(Into::into).into();
@@ -270,7 +243,7 @@ impl Keeper {
 
     async fn step(self: &Rc<Self>, who: &str, step: Step) -> Result<Value, Refusal> {
         if !self.see(|world| world.frozen) {
-            return Err("the world is not frozen; `lab freeze` first".into());
+            return Err(refusal(Message::new("error-not-frozen")));
         }
         match step {
             Step::Tick => self.ask(who, Ask::Tick(event_log::command())).await,
@@ -280,13 +253,13 @@ impl Keeper {
     }
 
     async fn client(&self, node: &str, words: &[String]) -> Result<Value, Refusal> {
-        let address = machines::address(node)
-            .ok_or_else(|| format!("{node} is no node: it has no clients"))?;
+        let address =
+            machines::address(node).ok_or_else(|| refusal_about("error-not-a-node", node))?;
         let reply = node_client::request(SocketAddr::from((address, CLIENT_PORT)), words);
         unless_stopped(node, self.role_pid(node)?, reply).await
     }
 
-    /// A node's log: from the node while it runs, else from its disk.
+    /// Returns a node's log, from the node if it is running and otherwise from its disk.
     async fn log(&self, node: &str) -> Result<Value, Refusal> {
         if self.role_pid(node).is_ok() {
             return self.ask(node, Ask::Words(vec!["log".into()])).await;
@@ -305,7 +278,8 @@ impl Keeper {
         serde_json::from_slice(&out.stdout).map_err(|e| format!("{node}'s log: {e}"))
     }
 
-    /// What the world looks like. Nodes are asked themselves, for at full speed they report little.
+    /// Returns the state of the world. Nodes are queried directly, because they report few events
+    /// at full speed.
     async fn status(&self) -> Value {
         let mut status = self.see(crate::world::world_state::World::status);
         status["waiting"] = json!(self.waiting());
@@ -323,21 +297,5 @@ impl Keeper {
         });
         futures::future::join_all(asked).await;
         status
-    }
-
-    /// Has the namespaces of a storage server; gives the process id of their holder.
-    pub(super) async fn server(self: &Rc<Self>, name: &str) -> Result<Value, Refusal> {
-        if name == machines::HOME_MACHINE {
-            return Ok(json!(std::process::id()));
-        }
-        if !is_server(name) {
-            return Err(format!(
-                "there is no server {name}; there are server1 to server{}",
-                machines::SERVERS
-            ));
-        }
-        self.processes.borrow_mut().learn(name, vec!["server".into(), name.into()]);
-        self.start_all(&[name.into()]).await?;
-        self.role_pid(name).map(|pid| json!(pid))
     }
 }

@@ -1,4 +1,4 @@
-//! The keeper's socket: roles report and are asked, clients ask for commands and watch.
+//! The keeper's socket. Roles report events and answer questions; clients send commands and watch.
 
 use std::collections::HashMap;
 use std::io;
@@ -15,16 +15,18 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 use tokio_util::codec::{FramedRead, FramedWrite, LengthDelimitedCodec};
 
+use super::language::{LANGUAGE, refusal, refusal_about};
 use super::role_settings::Tuning;
 use super::stopped::unless_stopped;
 use super::{Keeper, Refusal};
+use crate::i18n::{Lang, Message};
 use crate::world::event::Process;
 use crate::world::reporter::Answer;
 use crate::world::wire::{Ask, FromKeeper, ToKeeper, codec, decode, encode};
 use crate::world::{Command, Name, What};
 
-/// How long a role may take to answer.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// The timeout for a role's answer.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Default)]
 pub struct Roles {
@@ -39,7 +41,7 @@ pub struct Role {
     listen: Option<SocketAddr>,
     out: mpsc::Sender<FromKeeper>,
     waiting: HashMap<u64, oneshot::Sender<Answer>>,
-    /// How it was last told to be.
+    /// The settings that were last sent to it.
     pub(super) tuning: Option<Tuning>,
 }
 
@@ -52,13 +54,13 @@ impl Keeper {
         let keeper = Rc::clone(self);
         tokio::task::spawn_local(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                tokio::task::spawn_local(Rc::clone(&keeper).converse(stream));
+                tokio::task::spawn_local(Rc::clone(&keeper).serve_connection(stream));
             }
         });
         Ok(())
     }
 
-    async fn converse(self: Rc<Self>, stream: UnixStream) {
+    async fn serve_connection(self: Rc<Self>, stream: UnixStream) {
         let pid = stream.peer_cred().ok().and_then(|cred| cred.pid()).unwrap_or(0);
         let (from, to) = stream.into_split();
         let mut from = FramedRead::new(from, codec());
@@ -74,28 +76,35 @@ impl Keeper {
         match next(&mut from).await {
             Some(ToKeeper::Hello { name, role, machine, listen, recipe }) => {
                 let (waiting, tuning) = (HashMap::new(), None);
-                self.greet(&name, Role { kind: role, machine, pid, listen, out, waiting, tuning });
+                self.register(
+                    &name,
+                    Role { kind: role, machine, pid, listen, out, waiting, tuning },
+                );
                 self.report_of(&name, None, What::Process(Process::Recipe(recipe)));
-                self.hear_role(&name, pid, &mut from).await;
-                self.lose(&name, pid);
+                self.serve_role(&name, pid, &mut from).await;
+                self.unregister(&name, pid);
             }
             Some(mut message) => {
                 let (mut tasks, mut watch) = (Vec::new(), None::<JoinHandle<()>>);
+                let mut lang = Lang::En;
                 loop {
                     tasks.retain(|task: &JoinHandle<()>| !task.is_finished());
                     if let ToKeeper::Watch { since } = message {
                         let (past, watched) = (self.recall(since), self.watch());
                         self.retune_soon();
-                        // It takes the place of the one before.
+                        // A new watch replaces the previous one.
                         watch.take().inspect(JoinHandle::abort);
                         watch = Some(tokio::task::spawn_local(show(past, watched, out.clone())));
+                    } else if let ToKeeper::Language(selected) = message {
+                        lang = selected;
                     } else {
-                        tasks.extend(self.serve_client(message, &out));
+                        tasks.extend(self.serve_client(message, lang, &out));
                     }
                     let Some(next) = next(&mut from).await else { break };
                     message = next;
                 }
-                // Who hangs up watches no more and waits for no node's answer, and the node is to know that.
+                // The client has disconnected. Abort its watch and its pending node requests, so
+                // that the nodes see the disconnection too.
                 for task in tasks.into_iter().chain(watch) {
                     task.abort();
                     let _ = task.await;
@@ -107,7 +116,7 @@ impl Keeper {
         }
     }
 
-    fn greet(self: &Rc<Self>, name: &str, role: Role) {
+    fn register(self: &Rc<Self>, name: &str, role: Role) {
         let (kind, machine, pid) = (role.kind.clone(), role.machine.clone(), role.pid);
         self.roles.borrow_mut().by_name.insert(name.into(), role);
         if !self.processes.borrow().is_ours(name) {
@@ -120,10 +129,11 @@ impl Keeper {
         self.retune_soon();
     }
 
-    async fn hear_role(self: &Rc<Self>, name: &str, pid: i32, from: &mut Frames) {
+    async fn serve_role(self: &Rc<Self>, name: &str, pid: i32, from: &mut Frames) {
         while let Some(message) = next(from).await {
             match message {
-                // Another one has its name by now: a union that was mounted anew while somebody stood in the old one.
+                // Another process has taken the name, for example when a union was mounted again
+                // while the old mount was still in use.
                 _ if !self.is_role(name, pid) => {}
                 ToKeeper::Event(event) => self.take(*event),
                 ToKeeper::Answer { id, result } => {
@@ -133,7 +143,7 @@ impl Keeper {
                         .by_name
                         .get_mut(name)
                         .and_then(|role| role.waiting.remove(&id));
-                    waiting.into_iter().for_each(|told| drop(told.send(result.clone())));
+                    waiting.into_iter().for_each(|sender| drop(sender.send(result.clone())));
                 }
                 _ => {}
             }
@@ -144,8 +154,8 @@ impl Keeper {
         self.roles.borrow().by_name.get(name).is_some_and(|role| role.pid == pid)
     }
 
-    /// A role's connection ended.
-    fn lose(self: &Rc<Self>, name: &str, pid: i32) {
+    /// Handles the end of a role's connection.
+    fn unregister(self: &Rc<Self>, name: &str, pid: i32) {
         let is_same = self.is_role(name, pid);
         if is_same {
             self.roles.borrow_mut().by_name.remove(name);
@@ -155,10 +165,12 @@ impl Keeper {
         }
     }
 
-    /// Serves a client; gives the task of a request to a node, which may take long.
+    /// Handles one client message. Returns the task if it is a node request, which may take a long
+    /// time and must be aborted when the client disconnects.
     fn serve_client(
         self: &Rc<Self>,
         message: ToKeeper,
+        lang: Lang,
         out: &mpsc::Sender<FromKeeper>,
     ) -> Option<JoinHandle<()>> {
         match message {
@@ -166,48 +178,58 @@ impl Keeper {
                 let (keeper, out) = (Rc::clone(self), out.clone());
                 let may_end = matches!(command, Command::Client(..));
                 let task = tokio::task::spawn_local(async move {
-                    let result = keeper.carry_out(command, &by).await;
+                    let result = LANGUAGE.scope(lang, keeper.carry_out(command, &by)).await;
                     let _ = out.send(FromKeeper::Reply { id, result }).await;
                 });
                 return may_end.then_some(task);
             }
             ToKeeper::Event(event) => drop(self.report_of(&event.who, event.cause, event.what)),
-            ToKeeper::Watch { .. } | ToKeeper::Hello { .. } | ToKeeper::Answer { .. } => {}
+            ToKeeper::Language(_)
+            | ToKeeper::Watch { .. }
+            | ToKeeper::Hello { .. }
+            | ToKeeper::Answer { .. } => {}
         }
         None
     }
 
-    /// Asks a role and waits for its answer; but not for one that is stopped, which hears of it when it goes on.
+    /// Asks a role and waits for its answer. Fails at once if the role is paused; it then receives
+    /// the question when it resumes.
     pub(super) async fn ask(&self, who: &str, ask: Ask) -> Answer {
         let (pid, answer) = {
             let mut roles = self.roles.borrow_mut();
             roles.next += 1;
             let id = roles.next;
             let role = roles.by_name.get_mut(who).ok_or_else(|| self.no_such(who))?;
-            let (told, answer) = oneshot::channel();
-            role.waiting.insert(id, told);
+            let (sender, answer) = oneshot::channel();
+            role.waiting.insert(id, sender);
             role.out.try_send(FromKeeper::Ask { id, ask }).map_err(|_| gone(who))?;
             (role.pid, answer)
         };
         let answer = async { answer.await.map_err(|_| gone(who))? };
-        let late = || Err(format!("{who} did not answer within {} s", PATIENCE.as_secs()));
-        tokio::time::timeout(PATIENCE, unless_stopped(who, pid, answer))
+        let late = || {
+            Err(refusal(
+                Message::new("error-no-answer")
+                    .with("name", who)
+                    .with("n", ANSWER_TIMEOUT.as_secs()),
+            ))
+        };
+        tokio::time::timeout(ANSWER_TIMEOUT, unless_stopped(who, pid, answer))
             .await
             .unwrap_or_else(|_| late())
     }
 
-    /// Where a role takes machine-wire connections.
+    /// Returns the address at which a role accepts connections from other machines.
     pub(super) fn listens_at(&self, name: &str) -> Option<SocketAddr> {
         self.roles.borrow().by_name.get(name)?.listen
     }
 
-    /// The process id of a connected role.
+    /// Returns the PID of a connected role.
     pub(super) fn role_pid(&self, name: &str) -> Result<i32, Refusal> {
         self.roles.borrow().by_name.get(name).map(|role| role.pid).ok_or_else(|| self.no_such(name))
     }
 }
 
-/// Shows a watcher what was, if it wants that, and then what happens, until it is gone.
+/// Sends a watcher the requested history and then live events, until it disconnects.
 async fn show(
     past: impl Future<Output = Vec<FromKeeper>>,
     mut watched: mpsc::Receiver<FromKeeper>,
@@ -215,7 +237,7 @@ async fn show(
 ) {
     let past = past.await;
     if !past.is_empty() {
-        watched.recv().await; // the world as it is now: what was leads up to it
+        watched.recv().await; // skip the current snapshot: the history leads up to it
     }
     let now = futures::stream::poll_fn(move |context| watched.poll_recv(context));
     let mut messages = std::pin::pin!(futures::stream::iter(past).chain(now));
@@ -228,11 +250,11 @@ async fn show(
 
 type Frames = FramedRead<OwnedReadHalf, LengthDelimitedCodec>;
 
-/// The next message; none at the end of the connection or when it is not one of ours.
+/// Returns the next message, or `None` if the connection has ended or the frame is invalid.
 async fn next(from: &mut Frames) -> Option<ToKeeper> {
     decode(&from.next().await?.ok()?).ok()
 }
 
 fn gone(who: &str) -> Refusal {
-    format!("{who} ended before it answered")
+    refusal_about("error-exited", who)
 }

@@ -1,7 +1,8 @@
-//! An event's way: it gets its sequence number, is folded into the world, written to the journal and shown to watchers.
+//! Records events: each gets a sequence number, is applied to the `World`, is written to the
+//! journal and is sent to the watchers.
 //!
-//! A watcher that does not keep up (a suspended screen) loses events, not memory: when its queue is full it is marked
-//! behind, and gets a fresh snapshot once it has read what it had.
+//! A slow watcher, such as a suspended screen, must not use unbounded memory. When its queue is
+//! full it is marked as behind, and it gets a fresh snapshot after it has drained the queue.
 
 use std::io;
 use std::path::Path;
@@ -16,30 +17,30 @@ use crate::world::date::now;
 use crate::world::wire::FromKeeper;
 use crate::world::{Event, EventId, Journal, What, World, journal};
 
-/// How many events may wait for one watcher.
+/// The number of events that can wait for one watcher.
 const QUEUE: usize = 8192;
-/// How long a written event may stay in our own buffer.
+/// How long an event may stay in the journal's write buffer.
 const FLUSH: Duration = Duration::from_millis(10);
-/// How long something lasting may stay in the kernel's.
+/// How long a durable event (see `What::is_lasting`) may stay in the page cache.
 const SYNC: Duration = Duration::from_millis(100);
 
-/// The world, its journal, and who watches.
+/// The world's state, its journal and its watchers.
 pub struct Record {
     pub(super) world: World,
     journal: Journal,
     watchers: Vec<Watcher>,
     next: u64,
     unflushed: bool,
-    /// Something lasting is not on the disk itself yet.
+    /// True if a durable event has not been synced to disk yet.
     unsynced: bool,
 }
 
 tokio::task_local! {
-    /// The command that is carried out.
+    /// The command that the current task is executing.
     pub(super) static COMMAND: EventId;
 }
 
-/// The command for which something is done now, if it is for one.
+/// Returns the id of the command that the current task is executing, if any.
 pub(super) fn command() -> Option<EventId> {
     COMMAND.try_with(Clone::clone).ok()
 }
@@ -50,7 +51,7 @@ struct Watcher {
 }
 
 impl Record {
-    /// Goes on with `world`, whose journal is in folder `dir`.
+    /// Continues recording `world`, whose journal is in `dir`.
     pub fn open(world: World, dir: &Path) -> io::Result<Self> {
         let next = world.seq + 1;
         Ok(Self {
@@ -63,7 +64,7 @@ impl Record {
         })
     }
 
-    /// Hands what is buffered to the kernel.
+    /// Writes the buffered events to the file.
     pub fn flush(&mut self) {
         self.unflushed = false;
         if let Err(reason) = self.journal.flush() {
@@ -71,7 +72,7 @@ impl Record {
         }
     }
 
-    /// Sees to it, on a thread of its own, that what is lasting outlives the power.
+    /// Syncs the journal on a separate thread, so that durable events survive a power failure.
     fn sync(&mut self) {
         self.unsynced = false;
         if let Ok(file) = self.journal.file() {
@@ -96,7 +97,7 @@ impl Record {
 }
 
 impl Watcher {
-    /// Shows an event; false if the watcher is gone.
+    /// Sends an event. Returns false if the watcher has disconnected.
     fn show(&mut self, event: &Arc<Event>, world: &World) -> bool {
         if self.behind {
             if self.queue.capacity() == QUEUE {
@@ -111,12 +112,13 @@ impl Watcher {
 }
 
 impl Keeper {
-    /// Records something that the keeper itself saw; gives the event's id.
+    /// Records an event about the keeper itself. Returns its id.
     pub(super) fn report(self: &Rc<Self>, cause: Option<EventId>, what: What) -> EventId {
         self.report_of("keeper", cause, what)
     }
 
-    /// Records something that happened to `who`, seen by the keeper. What has no other cause is done for the command.
+    /// Records an event about `who` that the keeper observed. The cause defaults to the current
+    /// command.
     pub(super) fn report_of(
         self: &Rc<Self>,
         who: &str,
@@ -155,7 +157,7 @@ impl Keeper {
         });
     }
 
-    /// Begins a watch: what comes out of the receiver is a snapshot, then every event.
+    /// Starts a watch. The receiver yields a snapshot and then every event.
     pub(super) fn watch(self: &Rc<Self>) -> Receiver<FromKeeper> {
         let (queue, watched) = channel(QUEUE);
         let mut record = self.record.borrow_mut();
@@ -164,7 +166,8 @@ impl Keeper {
         watched
     }
 
-    /// The world after event `since` and what happened from then until now; nothing if the journal does not have it any more.
+    /// Returns the state after event `since` and all later events. Returns nothing if the journal
+    /// no longer has that event.
     pub(super) fn recall(
         &self,
         since: Option<u64>,
@@ -190,7 +193,7 @@ impl Keeper {
         look(&self.record.borrow().world)
     }
 
-    /// Waits until the world is as asked, for `at_most`; false if it did not come about.
+    /// Waits up to `at_most` until `reached` holds. Returns false on timeout.
     pub(super) async fn until(
         &self,
         at_most: Duration,
@@ -198,7 +201,7 @@ impl Keeper {
     ) -> bool {
         let deadline = tokio::time::Instant::now() + at_most;
         loop {
-            // Listening begins before looking, so that nothing can happen between the two.
+            // Subscribe before checking, so that no change is missed between the two.
             let changed = self.changed.notified();
             if self.see(&mut reached) {
                 return true;

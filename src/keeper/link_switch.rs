@@ -1,12 +1,13 @@
-//! The link switch: what happens to messages between machines.
+//! The link switch, which delays, holds, duplicates and drops messages between machines.
 //!
-//! A machine that is routed here dials the switch instead of its peer and says in its first frame whom it wants. Every
-//! frame after that is one message; the switch reads its envelope and never its body. A connection has two lanes, one for
-//! each direction; a *lane* is a queue of messages with the moment at which each is due, and a task that writes them out.
+//! A machine that is routed through the switch connects to it instead of to its peer, and names the
+//! peer in its first frame. Each later frame is one message. The switch reads the envelope but
+//! never the body. A connection has one *lane* per direction: a queue of messages with their due
+//! times, and a task that writes them out.
 //!
-//! What a link's [`LinkRule`] asks for is decided when a message comes in (`Switch::admit`): lost, held, or on its
-//! way, after a delay. In a frozen world everything is held. In slow motion a message takes a while even on a clear link
-//! ([`flight`]), so that it can be seen.
+//! `Keeper::admit` applies the link's [`LinkRule`] when a message arrives. In a frozen world every
+//! message is held. In slow motion every message is delayed (see [`flight`]), so that it is visible
+//! on the screen.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, VecDeque};
@@ -24,6 +25,7 @@ use tokio::time::Instant;
 use tokio_util::codec::{FramedRead, FramedWrite, LengthDelimitedCodec};
 
 use super::event_log::command;
+use super::language::{refusal, refusal_about};
 use super::{Keeper, Refusal};
 use crate::sandbox::machines;
 use crate::world::command::{Links, Which};
@@ -32,52 +34,63 @@ use crate::world::wire::{Dial, Envelope, codec, decode};
 use crate::world::world_state::flight;
 use crate::world::{EventId, Name, What};
 
-/// How many messages may wait on one lane; more are lost, as on a real link.
+/// The number of messages that can wait on one lane. Further messages are dropped, as on a real
+/// link.
 const LANE: usize = 4096;
-/// How long a machine may take to accept a connection.
+/// The timeout for connecting to a machine.
 const DIAL: Duration = Duration::from_secs(2);
-/// How long a message that is asked for by hand may still be on its way into the switch.
-const MOMENT: Duration = Duration::from_secs(1);
+/// How long `deliver` waits for a message that has been sent but has not reached the switch yet.
+const ARRIVAL_WAIT: Duration = Duration::from_secs(1);
 
-/// The switch's state; the rules themselves are in the world's picture.
+/// The switch's state. The link rules are stored in the `World`.
 pub struct Switch {
     listener: RefCell<Option<TcpListener>>,
     held: RefCell<VecDeque<Held>>,
     frozen: Cell<bool>,
-    chance: RefCell<StdRng>,
+    rng: RefCell<StdRng>,
 }
 
-/// A message that waits until it is delivered by hand, or until the world thaws.
+/// A message that waits until it is delivered manually or the world thaws.
+#[derive(Clone)]
 struct Held {
-    letter: Letter,
-    lane: mpsc::Sender<Letter>,
-    /// Held by the freeze alone: the thaw lets it go.
+    packet: Packet,
+    lane: mpsc::Sender<Packet>,
+    /// True if only the freeze holds the message, so that a thaw releases it.
     by_freeze: bool,
 }
 
-/// A message and when it is due.
+/// What to do with a held message.
+#[derive(Clone, Copy)]
+pub(super) enum HeldAction {
+    Deliver,
+    Drop,
+    /// Delivers a copy and keeps the message held.
+    Duplicate,
+}
+
+/// A message with its due time.
 #[derive(Clone)]
-struct Letter {
+struct Packet {
     message: Message,
     frame: Bytes,
     due: Instant,
-    /// Delivered by hand: goes even in a frozen world and over a cut.
+    /// True if it was delivered manually. It then passes even a freeze or a cut.
     at_once: bool,
-    /// The command that let it go, if it was held.
+    /// The command that released it, if it was held.
     command: Option<EventId>,
 }
 
 impl Switch {
-    /// A switch with its listening socket; `seed` decides what gets lost.
+    /// Binds the switch's socket. `seed` determines which messages are dropped or duplicated.
     pub async fn listen(seed: u64) -> io::Result<Self> {
         let listener = TcpListener::bind((machines::switch(), machines::SWITCH_PORT)).await?;
-        let (listener, chance) =
+        let (listener, rng) =
             (RefCell::new(Some(listener)), RefCell::new(StdRng::seed_from_u64(seed)));
-        Ok(Self { listener, held: RefCell::default(), frozen: Cell::new(false), chance })
+        Ok(Self { listener, held: RefCell::default(), frozen: Cell::new(false), rng })
     }
 
     fn happens(&self, percent: u8) -> bool {
-        percent > 0 && self.chance.borrow_mut().random_range(0..100) < percent
+        percent > 0 && self.rng.borrow_mut().random_range(0..100) < percent
     }
 }
 
@@ -93,26 +106,26 @@ pub async fn accept(keeper: Rc<Keeper>) {
 }
 
 impl Keeper {
-    /// One machine's connection to another.
+    /// Relays one machine's connection to another.
     async fn relay(self: Rc<Self>, stream: TcpStream) {
         let (from, to) = stream.into_split();
         let mut from = FramedRead::new(from, codec());
         let Some(Ok(first)) = from.next().await else { return };
         let Ok(dial) = decode::<Dial>(&first) else { return };
-        let (forth, letters) = mpsc::channel(LANE);
+        let (forward, packets) = mpsc::channel(LANE);
         let (back, replies) = mpsc::channel(LANE);
-        let call = Call { dial, first: first.freeze(), lane: forth.downgrade() };
+        let call = Call { dial, first: first.freeze(), lane: forward.downgrade() };
         let out = FramedWrite::new(to, codec());
         tokio::task::spawn_local(Rc::clone(&self).write_back(back.downgrade(), replies, out));
-        tokio::task::spawn_local(Rc::clone(&self).write_forth(call, letters, back));
-        self.admit_all(&mut from, &forth).await;
+        tokio::task::spawn_local(Rc::clone(&self).write_forward(call, packets, back));
+        self.admit_all(&mut from, &forward).await;
     }
 
     /// Admits every message of one direction until the connection ends.
     async fn admit_all(
         self: &Rc<Self>,
         from: &mut FramedRead<OwnedReadHalf, LengthDelimitedCodec>,
-        lane: &mpsc::Sender<Letter>,
+        lane: &mpsc::Sender<Packet>,
     ) {
         while let Some(Ok(frame)) = from.next().await {
             let Ok(envelope) = decode::<Envelope>(&frame) else { return };
@@ -121,13 +134,13 @@ impl Keeper {
         }
     }
 
-    /// Decides what becomes of a message that enters a link.
+    /// Applies the link's rule to a new message.
     fn admit(
         self: &Rc<Self>,
         message: Message,
         cause: Option<String>,
         frame: Bytes,
-        lane: &mpsc::Sender<Letter>,
+        lane: &mpsc::Sender<Packet>,
     ) {
         let (rule, speed) = (self.rule_of(&message), self.see(|world| world.speed));
         self.report_of(&message.from, cause, What::Link(Link::Sent(message.clone())));
@@ -137,27 +150,27 @@ impl Keeper {
         }
         let flight = Duration::from_micros(flight(speed, &message.from, &message.to));
         let due = Instant::now() + flight + Duration::from_millis(rule.delay_ms);
-        let letter = Letter { message, frame, due, at_once: false, command: None };
+        let packet = Packet { message, frame, due, at_once: false, command: None };
         if self.switch.happens(rule.dup) {
-            self.post(letter.clone(), lane);
+            self.post(packet.clone(), lane);
         }
         if rule.held || self.switch.frozen.get() {
-            self.hold(letter, lane, !rule.held);
+            self.hold(packet, lane, !rule.held);
         } else {
-            self.post(letter, lane);
+            self.post(packet, lane);
         }
     }
 
-    fn hold(self: &Rc<Self>, letter: Letter, lane: &mpsc::Sender<Letter>, by_freeze: bool) {
-        let (who, id) = (letter.message.from.clone(), letter.message.id.clone());
-        self.switch.held.borrow_mut().push_back(Held { letter, lane: lane.clone(), by_freeze });
+    fn hold(self: &Rc<Self>, packet: Packet, lane: &mpsc::Sender<Packet>, by_freeze: bool) {
+        let (who, id) = (packet.message.from.clone(), packet.message.id.clone());
+        self.switch.held.borrow_mut().push_back(Held { packet, lane: lane.clone(), by_freeze });
         if !by_freeze {
             self.report_of(&who, None, What::Link(Link::Held { id }));
         }
     }
 
-    fn post(self: &Rc<Self>, letter: Letter, lane: &mpsc::Sender<Letter>) {
-        if let Err(full) = lane.try_send(letter) {
+    fn post(self: &Rc<Self>, packet: Packet, lane: &mpsc::Sender<Packet>) {
+        if let Err(full) = lane.try_send(packet) {
             self.report_dropped(&full.into_inner().message, "receiver down");
         }
     }
@@ -167,79 +180,81 @@ impl Keeper {
         self.report_of(&message.to, Some(message.id.clone()), What::Link(dropped));
     }
 
-    /// Waits until a letter may go. One that became held or cut in the meantime does not.
-    async fn ripe(
+    /// Waits until a message is due. Returns `None` if it was held or its link was cut in the
+    /// meantime.
+    async fn when_due(
         self: &Rc<Self>,
-        letter: Letter,
-        lane: &mpsc::WeakSender<Letter>,
-    ) -> Option<Letter> {
-        // A timer takes a millisecond and more, even for what is due.
-        if letter.due > Instant::now() {
-            tokio::time::sleep_until(letter.due).await;
+        packet: Packet,
+        lane: &mpsc::WeakSender<Packet>,
+    ) -> Option<Packet> {
+        // Skip the timer for a message that is already due, because sleeping takes at least a
+        // millisecond.
+        if packet.due > Instant::now() {
+            tokio::time::sleep_until(packet.due).await;
         }
-        if letter.at_once {
-            return Some(letter);
+        if packet.at_once {
+            return Some(packet);
         }
         if self.switch.frozen.get() {
             match lane.upgrade() {
-                Some(lane) => self.hold(letter, &lane, true),
-                None => self.report_dropped(&letter.message, "receiver down"),
+                Some(lane) => self.hold(packet, &lane, true),
+                None => self.report_dropped(&packet.message, "receiver down"),
             }
             return None;
         }
-        let cut = self.rule_of(&letter.message).cut;
+        let cut = self.rule_of(&packet.message).cut;
         if cut {
-            self.report_dropped(&letter.message, "cut");
+            self.report_dropped(&packet.message, "cut");
         }
-        (!cut).then_some(letter)
+        (!cut).then_some(packet)
     }
 
-    /// The lane towards the machine that was dialled; connects to it when there is something to deliver.
-    async fn write_forth(
+    /// Runs the lane to the called machine, connecting when there is a message to deliver.
+    async fn write_forward(
         self: Rc<Self>,
         call: Call,
-        mut letters: mpsc::Receiver<Letter>,
-        back: mpsc::Sender<Letter>,
+        mut packets: mpsc::Receiver<Packet>,
+        back: mpsc::Sender<Packet>,
     ) {
         let mut line = None;
-        while let Some(letter) = letters.recv().await {
-            let Some(letter) = self.ripe(letter, &call.lane).await else { continue };
+        while let Some(packet) = packets.recv().await {
+            let Some(packet) = self.when_due(packet, &call.lane).await else { continue };
             line = match line.take().filter(Line::is_open) {
                 None => self.dial(&call, &back).await,
                 open => open,
             };
             match &mut line {
-                Some(line) => self.deliver_by(&letter, &mut line.out).await,
-                None => self.report_dropped(&letter.message, "receiver down"),
+                Some(line) => self.deliver_by(&packet, &mut line.out).await,
+                None => self.report_dropped(&packet.message, "receiver down"),
             }
         }
     }
 
-    /// The lane back to the machine that dialled.
+    /// Runs the lane back to the caller.
     async fn write_back(
         self: Rc<Self>,
-        lane: mpsc::WeakSender<Letter>,
-        mut letters: mpsc::Receiver<Letter>,
+        lane: mpsc::WeakSender<Packet>,
+        mut packets: mpsc::Receiver<Packet>,
         mut out: Out,
     ) {
-        while let Some(letter) = letters.recv().await {
-            if let Some(letter) = self.ripe(letter, &lane).await {
-                self.deliver_by(&letter, &mut out).await;
+        while let Some(packet) = packets.recv().await {
+            if let Some(packet) = self.when_due(packet, &lane).await {
+                self.deliver_by(&packet, &mut out).await;
             }
         }
     }
 
-    async fn deliver_by(self: &Rc<Self>, letter: &Letter, out: &mut Out) {
-        if out.send(letter.frame.clone()).await.is_err() {
-            return self.report_dropped(&letter.message, "receiver down");
+    async fn deliver_by(self: &Rc<Self>, packet: &Packet, out: &mut Out) {
+        if out.send(packet.frame.clone()).await.is_err() {
+            return self.report_dropped(&packet.message, "receiver down");
         }
-        let id = letter.message.id.clone();
-        let cause = letter.command.clone().unwrap_or_else(|| id.clone());
-        self.report_of(&letter.message.to, Some(cause), What::Link(Link::Delivered { id }));
+        let id = packet.message.id.clone();
+        let cause = packet.command.clone().unwrap_or_else(|| id.clone());
+        self.report_of(&packet.message.to, Some(cause), What::Link(Link::Delivered { id }));
     }
 
-    /// Connects to the machine that was dialled and reads what it sends back.
-    async fn dial(self: &Rc<Self>, call: &Call, back: &mpsc::Sender<Letter>) -> Option<Line> {
+    /// Connects to the called machine and starts reading its replies.
+    async fn dial(self: &Rc<Self>, call: &Call, back: &mpsc::Sender<Packet>) -> Option<Line> {
         let address = self.listens_at(&call.dial.to)?;
         let stream = tokio::time::timeout(DIAL, TcpStream::connect(address)).await.ok()?.ok()?;
         let _ = stream.set_nodelay(true);
@@ -255,7 +270,7 @@ impl Keeper {
         Some(Line { out, open })
     }
 
-    /// Changes the rule of each of the links; what is held on a link that is no longer held is delivered.
+    /// Changes the rule of each link, and delivers the messages on links that are no longer held.
     pub(super) fn set_rules(self: &Rc<Self>, links: &Links, change: impl Fn(&mut LinkRule)) {
         for (from, to) in self.links_in(links) {
             let old = self.see(|world| world.links.rule(&from, &to));
@@ -265,10 +280,10 @@ impl Keeper {
                 self.report(None, What::Link(Link::Rule { from, to, rule }));
             }
         }
-        self.release(|keeper, held| !held.by_freeze && !keeper.rule_of(&held.letter.message).held);
+        self.release(|keeper, held| !held.by_freeze && !keeper.rule_of(&held.packet.message).held);
     }
 
-    /// The links of a set: those between machines that run or ran or are named, and any other that has a rule.
+    /// Expands a set of links over all known or named machines, plus any link that has a rule.
     fn links_in(&self, links: &Links) -> BTreeSet<(Name, Name)> {
         self.see(|world| {
             let machines =
@@ -282,8 +297,8 @@ impl Keeper {
         })
     }
 
-    /// The rule of the link between the two; for processes that have none of their own (`mount:/mnt/gv0`, a brick), that
-    /// between their machines.
+    /// Returns the rule for a message. If the two processes (a mount and a brick, say) have no rule
+    /// of their own, the rule between their machines applies.
     fn rule_of(&self, message: &Message) -> LinkRule {
         let Message { from, to, .. } = message;
         self.see(|world| {
@@ -295,17 +310,17 @@ impl Keeper {
         })
     }
 
-    /// Lets go, in order, of the held messages that `goes` picks.
+    /// Releases, in order, the held messages that `goes` selects.
     fn release(self: &Rc<Self>, goes: impl Fn(&Self, &Held) -> bool) {
         let held = self.switch.held.take();
         let (go, stay): (VecDeque<_>, VecDeque<_>) =
             held.into_iter().partition(|held| goes(self, held));
         *self.switch.held.borrow_mut() = stay;
         go.into_iter()
-            .for_each(|held| self.post(Letter { command: command(), ..held.letter }, &held.lane));
+            .for_each(|held| self.post(Packet { command: command(), ..held.packet }, &held.lane));
     }
 
-    /// Stops or starts time on the links.
+    /// Freezes or thaws all links.
     pub(super) fn freeze_links(self: &Rc<Self>, frozen: bool) {
         self.switch.frozen.set(frozen);
         if !frozen {
@@ -313,11 +328,11 @@ impl Keeper {
         }
     }
 
-    /// The messages that can be delivered by hand, oldest first.
+    /// Returns the messages that can be delivered manually, oldest first.
     pub(super) fn waiting(&self) -> Vec<Message> {
         let held = self.switch.held.borrow();
         held.iter()
-            .map(|held| held.letter.message.clone())
+            .map(|held| held.packet.message.clone())
             .filter(|message| self.may_arrive(message))
             .collect()
     }
@@ -326,10 +341,10 @@ impl Keeper {
         self.see(|world| world.may_arrive(message))
     }
 
-    /// Takes the oldest held message that fits, or the first that comes within a [`MOMENT`].
+    /// Takes the oldest matching held message, waiting up to [`ARRIVAL_WAIT`] for one to arrive.
     async fn held(self: &Rc<Self>, fits: impl Fn(&Message) -> bool) -> Option<Held> {
         let mut held = None;
-        self.until(MOMENT, |_| {
+        self.until(ARRIVAL_WAIT, |_| {
             held = self.take_held(&fits);
             held.is_some()
         })
@@ -337,18 +352,18 @@ impl Keeper {
         held
     }
 
-    /// Takes one held message: the oldest that fits. `None` if there is none.
+    /// Takes the oldest matching held message, if there is one.
     fn take_held(&self, fits: impl Fn(&Message) -> bool) -> Option<Held> {
         let mut held = self.switch.held.borrow_mut();
-        let position = held.iter().position(|held| fits(&held.letter.message))?;
+        let position = held.iter().position(|held| fits(&held.packet.message))?;
         held.remove(position)
     }
 
-    /// Delivers one held message, or loses it. What is just being sent may take a moment to come.
+    /// Delivers, drops or duplicates one held message.
     pub(super) async fn with_held(
         self: &Rc<Self>,
         which: &Which,
-        arrives: bool,
+        action: HeldAction,
     ) -> Result<Message, Refusal> {
         let fits = |message: &Message| match which {
             Which::Id(id) => message.id == *id,
@@ -357,35 +372,39 @@ impl Keeper {
             }
         };
         let none = match self.switch.frozen.get() {
-            true => "no message is on its way there; do first what sends one, such as a write",
-            false => "no message is held there; `lab hold all` holds what comes",
+            true => "error-none-in-flight",
+            false => "error-none-held",
         };
-        let held = self.held(fits).await.ok_or(none)?;
-        let told = held.letter.message.clone();
-        match arrives {
-            true => self.deliver_held(held).await,
-            false => self.report_dropped(&told, "asked"),
+        let held = self.held(fits).await.ok_or_else(|| refusal(crate::i18n::Message::new(none)))?;
+        let message = held.packet.message.clone();
+        match action {
+            HeldAction::Deliver => self.deliver_held(held).await,
+            HeldAction::Drop => self.report_dropped(&message, "asked"),
+            HeldAction::Duplicate => {
+                self.switch.held.borrow_mut().push_front(held.clone());
+                self.deliver_held(held).await;
+            }
         }
-        Ok(told)
+        Ok(message)
     }
 
-    /// In a frozen world: delivers the oldest message that waits for `to`.
+    /// Delivers the oldest message that is waiting for `to` in a frozen world.
     pub(super) async fn step_message(self: &Rc<Self>, to: &str) -> Result<Message, Refusal> {
         let held = self
             .held(|message| message.to == to)
             .await
-            .ok_or(format!("no message waits for {to}"))?;
-        let told = held.letter.message.clone();
+            .ok_or_else(|| refusal_about("error-none-waiting", to))?;
+        let message = held.packet.message.clone();
         self.deliver_held(held).await;
-        Ok(told)
+        Ok(message)
     }
 
-    /// Delivers one message past rules and freeze, and returns when it has arrived or is lost.
+    /// Delivers one message regardless of rules and freeze. Returns when it has arrived or is lost.
     async fn deliver_held(self: &Rc<Self>, held: Held) {
-        let Held { mut letter, lane, .. } = held;
-        (letter.due, letter.at_once, letter.command) = (Instant::now(), true, command());
-        let id = letter.message.id.clone();
-        self.post(letter, &lane);
+        let Held { mut packet, lane, .. } = held;
+        (packet.due, packet.at_once, packet.command) = (Instant::now(), true, command());
+        let id = packet.message.id.clone();
+        self.post(packet, &lane);
         self.until(DIAL, |world| !world.links.flying.iter().any(|flying| flying.message.id == id))
             .await;
     }
@@ -393,14 +412,14 @@ impl Keeper {
 
 type Out = FramedWrite<OwnedWriteHalf, LengthDelimitedCodec>;
 
-/// A machine's call: whom it dialled, its first frame, and the lane of its messages.
+/// An incoming connection: its destination, its first frame and its outgoing lane.
 struct Call {
     dial: Dial,
     first: Bytes,
-    lane: mpsc::WeakSender<Letter>,
+    lane: mpsc::WeakSender<Packet>,
 }
 
-/// A connection to the machine that was dialled.
+/// A connection to the called machine.
 struct Line {
     out: Out,
     open: Rc<Cell<bool>>,

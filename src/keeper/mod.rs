@@ -22,11 +22,13 @@ mod commands;
 mod connections;
 mod disks;
 mod event_log;
+mod language;
 mod link_switch;
 mod node_client;
 mod processes;
 mod reopen;
 mod role_settings;
+mod servers;
 mod stopped;
 
 use std::cell::RefCell;

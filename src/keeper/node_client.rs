@@ -1,4 +1,4 @@
-//! A client of a Raft node's client port (RESP2): one request, one reply, as JSON.
+//! A minimal RESP2 client for Raft nodes: sends one request and returns the reply as JSON.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -10,14 +10,19 @@ use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio_util::codec::Framed;
 
-/// How long a node may take. Longer than it waits for a leader itself.
-const PATIENCE: Duration = Duration::from_secs(60);
+use super::language::{refusal, refusal_about};
+use crate::i18n::Message;
 
-/// Sends one request to a node's client port and gives its reply.
+/// The request timeout. It is longer than the time that a node waits for a leader.
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Sends one request to a node's client port and returns the reply.
 pub async fn request(address: SocketAddr, words: &[String]) -> Result<Value, String> {
-    match tokio::time::timeout(PATIENCE, exchange(address, words)).await {
+    match tokio::time::timeout(TIMEOUT, exchange(address, words)).await {
         Ok(reply) => reply,
-        Err(_) => Err(format!("{address} gave no answer within {} s", PATIENCE.as_secs())),
+        Err(_) => Err(refusal(
+            Message::new("error-no-answer").with("name", address).with("n", TIMEOUT.as_secs()),
+        )),
     }
 }
 
@@ -28,13 +33,13 @@ async fn exchange(address: SocketAddr, words: &[String]) -> Result<Value, String
         words.iter().map(|word| BytesFrame::BulkString(word.clone().into_bytes().into())).collect();
     frames.send(BytesFrame::Array(words)).await.map_err(|e| format!("{address}: {e}"))?;
     match frames.next().await {
-        Some(Ok(reply)) => in_json(reply),
+        Some(Ok(reply)) => to_json(reply),
         Some(Err(e)) => Err(format!("{address}: {e}")),
-        None => Err(format!("{address} closed the connection without an answer")),
+        None => Err(refusal_about("error-exited", &address.to_string())),
     }
 }
 
-fn in_json(frame: BytesFrame) -> Result<Value, String> {
+fn to_json(frame: BytesFrame) -> Result<Value, String> {
     Ok(match frame {
         BytesFrame::SimpleString(text) | BytesFrame::BulkString(text) => {
             json!(String::from_utf8_lossy(&text))
@@ -42,7 +47,7 @@ fn in_json(frame: BytesFrame) -> Result<Value, String> {
         BytesFrame::Integer(number) => json!(number),
         BytesFrame::Null => Value::Null,
         BytesFrame::Array(items) => {
-            Value::Array(items.into_iter().map(in_json).collect::<Result<_, _>>()?)
+            Value::Array(items.into_iter().map(to_json).collect::<Result<_, _>>()?)
         }
         BytesFrame::Error(reason) => return Err(reason.to_string()),
     })

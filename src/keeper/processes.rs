@@ -13,7 +13,9 @@ use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::process::Command;
 
 use super::event_log::command;
+use super::language::{refusal, refusal_about};
 use super::{Keeper, Refusal};
+use crate::i18n::Message;
 use crate::sandbox::machines;
 use crate::world::command::near;
 use crate::world::event::Process;
@@ -146,7 +148,12 @@ impl Keeper {
 
     fn last_words(&self, name: &str) -> Refusal {
         let last = self.see(|world| world.output.get(name).cloned());
-        format!("{name} did not come up: {}", last.unwrap_or_else(|| "it said nothing".into()))
+        match last {
+            Some(why) => {
+                refusal(Message::new("error-start-failed").with("name", name).with("why", why))
+            }
+            None => refusal_about("error-start-silent", name),
+        }
     }
 
     /// Kills a process with SIGKILL and returns once it is gone.
@@ -159,7 +166,11 @@ impl Keeper {
         if gone {
             Ok(())
         } else {
-            Err(format!("{name} is still there {} s after SIGKILL", PATIENCE.as_secs()))
+            Err(refusal(
+                Message::new("error-survived-kill")
+                    .with("name", name)
+                    .with("n", PATIENCE.as_secs()),
+            ))
         }
     }
 
@@ -180,7 +191,7 @@ impl Keeper {
         let ours = self.processes.borrow().running.get(name).copied();
         let pid = ours.map_or_else(|| self.role_pid(name), Ok)?;
         kill(Pid::from_raw(pid), signal)
-            .map_err(|e| format!("{name} (pid {pid}) takes no signal: {e}"))
+            .map_err(|e| refusal(Message::new("error-signal").with("name", name).with("why", e)))
     }
 
     /// Why nobody of this name can be reached.
@@ -189,14 +200,14 @@ impl Keeper {
         let servers = (1..=machines::SERVERS).map(|i| format!("server{i}"));
         let all: Vec<Name> = names.iter().cloned().chain(servers).collect();
         match near(name, all.iter().map(String::as_str)) {
-            Some(same) if same == name => {
-                format!("{name} does not run; `lab start {name}` starts it")
+            Some(same) if same == name => refusal_about("error-not-running", name),
+            Some(near) => {
+                refusal(Message::new("error-unknown-near").with("name", name).with("near", near))
             }
-            Some(near) => format!("there is no {name}; did you mean {near}?"),
-            None if names.is_empty() => {
-                format!("there is no {name}; `lab nodes 3` makes n1, n2 and n3")
-            }
-            None => format!("there is no {name}; there are: {}", names.join(" ")),
+            None if names.is_empty() => refusal_about("error-no-nodes", name),
+            None => refusal(
+                Message::new("error-unknown").with("name", name).with("all", names.join(" ")),
+            ),
         }
     }
 
@@ -205,10 +216,10 @@ impl Keeper {
         match role.as_deref() {
             Some("brick") => {
                 let server = name.split(':').next().unwrap_or(name);
-                format!("{name} is started by its manager, and that by `lab start {server}`")
+                refusal(Message::new("error-start-brick").with("name", name).with("server", server))
             }
-            Some("mount" | "client") => format!("{name} is started by mount(8): mount it again"),
-            Some("container") => format!("{name} is started by `lxc-start`"),
+            Some("mount" | "client") => refusal_about("error-start-mount", name),
+            Some("container") => refusal_about("error-start-container", name),
             _ => self.no_such(name),
         }
     }

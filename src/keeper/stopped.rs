@@ -22,7 +22,7 @@ pub(super) async fn unless_stopped(
 
 /// The refusal of who is stopped.
 pub(super) fn is_paused(who: &str) -> String {
-    format!("{who} is paused; `lab resume {who}` lets it go on")
+    super::language::refusal_about("error-paused", who)
 }
 
 /// Returns when a process is stopped (proc_pid_stat(5): the state behind the name is `T`), by whomever.

@@ -84,6 +84,7 @@ pub fn each_machine<E>(
         C::Double(of, share) => C::Double(links(of)?, share),
         C::Deliver(one) => C::Deliver(which(one)?),
         C::Drop(one) => C::Drop(which(one)?),
+        C::Dup(one) => C::Dup(which(one)?),
         C::Step(who, step) => C::Step(find(&who)?, step),
         C::Client(node, words) => C::Client(find(&node)?, words),
         C::Log(node) => C::Log(find(&node)?),

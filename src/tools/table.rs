@@ -1,8 +1,9 @@
-//! A table as LXC's commands print it, byte for byte.
+//! Prints tables in exactly the format of LXC's commands.
 
 use unicode_width::UnicodeWidthStr;
 
-/// A table with its header: each column as wide as its widest cell, each cell followed by one blank, also the last.
+/// Formats a table. Each column is as wide as its widest cell, and every cell, including the last,
+/// is followed by one space.
 pub fn table(header: &[&str], rows: &[Vec<String>]) -> String {
     let header = header.iter().map(|h| (*h).to_string()).collect::<Vec<_>>();
     let lines: Vec<&Vec<String>> = std::iter::once(&header).chain(rows).collect();

@@ -1,7 +1,8 @@
-//! A client's line to the keeper: ask for commands, watch the world.
+//! A client's connection to the keeper, for sending commands and watching the world.
 //!
-//! The screen, the `lab` command and the checks all use this. One connection, one reading thread; requests may be
-//! under way in any number, and each is answered once: with the keeper's word, or with an error when it is gone.
+//! The screen, the `lab` command and the checks all use it. One thread reads the connection. Any
+//! number of requests can be pending, and each completes exactly once: with the keeper's reply, or
+//! with an error if the keeper has exited.
 
 use parking_lot::Mutex;
 use std::collections::HashMap;
@@ -16,16 +17,17 @@ use serde_json::Value;
 use super::date::now;
 use super::wire::{FromKeeper, ToKeeper, read_frame, write_frame};
 use super::{Command, Event, What, World};
+use crate::i18n::{Lang, Message};
 
-/// What a command gave, or why it failed.
+/// The result of a command, or why it failed.
 pub type Outcome = Result<Value, String>;
 type Then = Box<dyn FnOnce(Outcome) + Send>;
 type Watcher = Box<dyn FnMut(Update) + Send>;
 
-/// What a watcher sees.
+/// An update delivered to a watcher.
 #[derive(Debug, Clone)]
 pub enum Update {
-    /// The world as it was when the watch began.
+    /// The state of the world when the watch started.
     Snapshot(Box<World>),
     /// The next event; fold it with [`World::apply`].
     Event(Arc<Event>),
@@ -36,11 +38,11 @@ pub enum Update {
 /// A connection to the keeper. Cheap to clone; it is closed when the last clone is dropped.
 #[derive(Clone)]
 pub struct Client {
-    line: Arc<Line>,
+    connection: Arc<Connection>,
     shared: Arc<Shared>,
 }
 
-struct Line {
+struct Connection {
     out: Mutex<UnixStream>,
     next: AtomicU64,
 }
@@ -49,7 +51,7 @@ struct Line {
 struct Shared {
     waiting: Mutex<Option<HashMap<u64, Then>>>,
     watcher: Mutex<Option<Watcher>>,
-    /// The watcher that begins with the next snapshot.
+    /// The watcher that takes over at the next snapshot.
     coming: Mutex<Option<Watcher>>,
 }
 
@@ -66,43 +68,52 @@ impl Client {
             }
             reading.gone();
         })?;
-        Ok(Self { line: Arc::new(Line { out: Mutex::new(out), next: AtomicU64::new(1) }), shared })
+        Ok(Self {
+            connection: Arc::new(Connection { out: Mutex::new(out), next: AtomicU64::new(1) }),
+            shared,
+        })
     }
 
-    /// Asks for a command in the name of `by` (`screen`, `lab`, `check`, `run`) and calls `then` with the outcome, on
-    /// another thread. Never waits for the answer.
+    /// Selects the language in which the keeper words its errors. The default is English.
+    pub fn set_language(&self, lang: Lang) {
+        let _ = self.write(&ToKeeper::Language(lang));
+    }
+
+    /// Sends a command on behalf of `by` (`screen`, `lab`, `check` or `run`) without blocking.
+    /// Calls `then` with the outcome on another thread.
     pub fn send(&self, by: &str, command: Command, then: impl FnOnce(Outcome) + Send + 'static) {
-        let id = self.line.next.fetch_add(1, Relaxed);
+        let id = self.connection.next.fetch_add(1, Relaxed);
         match self.shared.waiting.lock().as_mut() {
             Some(waiting) => drop(waiting.insert(id, Box::new(then))),
-            None => return then(Err(GONE.into())),
+            None => return then(Err(gone())),
         }
         if self.write(&ToKeeper::Do { id, command, by: by.into() }).is_err() {
             self.shared.gone();
         }
     }
 
-    /// Asks for a command and waits for its outcome.
+    /// Sends a command and waits for its outcome.
     pub fn run(&self, by: &str, command: Command) -> Outcome {
-        let (told, outcome) = mpsc::channel();
-        self.send(by, command, move |result| drop(told.send(result)));
-        outcome.recv().unwrap_or_else(|_| Err(GONE.into()))
+        let (sender, outcome) = mpsc::channel();
+        self.send(by, command, move |result| drop(sender.send(result)));
+        outcome.recv().unwrap_or_else(|_| Err(gone()))
     }
 
-    /// Reports something that happened to `who`. Never waits; a keeper that is gone hears nothing.
+    /// Reports an event about `who` without waiting. The event is dropped if the keeper has exited.
     pub fn report(&self, who: &str, what: What) {
         let event =
             Event { seq: 0, id: String::new(), who: who.into(), at: now(), cause: None, what };
         let _ = self.write(&ToKeeper::Event(Box::new(event)));
     }
 
-    /// Watches the world: `seen` gets one [`Update::Snapshot`], then every event, on the reading thread; it must not
-    /// wait. A second watch takes the place of the first.
+    /// Watches the world. `seen` receives one [`Update::Snapshot`] and then every event. It runs on
+    /// the reading thread, so it must not block. A second watch replaces the first.
     pub fn watch(&self, seen: impl FnMut(Update) + Send + 'static) -> io::Result<()> {
         self.watch_since(None, seen)
     }
 
-    /// The same, from event `since` on: the snapshot is the world as it was then, if the journal still has it.
+    /// Like [`Self::watch`], but starts from the state after event `since` if the journal still has
+    /// it.
     pub fn watch_since(
         &self,
         since: Option<u64>,
@@ -113,17 +124,20 @@ impl Client {
     }
 
     fn write(&self, message: &ToKeeper) -> io::Result<()> {
-        write_frame(&mut *self.line.out.lock(), message)
+        write_frame(&mut *self.connection.out.lock(), message)
     }
 }
 
-impl Drop for Line {
+impl Drop for Connection {
     fn drop(&mut self) {
         let _ = self.out.lock().shutdown(std::net::Shutdown::Both);
     }
 }
 
-const GONE: &str = "the world has ended (its keeper is gone)";
+/// Returns the error for a request that the keeper can no longer answer.
+pub(super) fn gone() -> String {
+    Message::new("error-world-ended").to_string()
+}
 
 impl Shared {
     fn take(&self, message: FromKeeper) {
@@ -141,7 +155,7 @@ impl Shared {
         }
     }
 
-    /// What still came for the watcher before is its own.
+    /// Switches to the new watcher. Updates that arrived before this point went to the old one.
     fn begin(&self) {
         if let Some(coming) = self.coming.lock().take() {
             *self.watcher.lock() = Some(coming);
@@ -156,14 +170,14 @@ impl Shared {
 
     fn gone(&self) {
         let waiting = self.waiting.lock().take().unwrap_or_default();
-        waiting.into_values().for_each(|then| then(Err(GONE.into())));
+        waiting.into_values().for_each(|then| then(Err(gone())));
         self.begin();
         self.see(Update::Gone);
         self.watcher.lock().take();
     }
 }
 
-/// Connects to a Unix socket whose path may be longer than the 107 bytes that its address holds.
+/// Connects to a Unix socket, even if its path exceeds the 107 bytes that fit in a socket address.
 pub fn connect(socket: &Path) -> io::Result<UnixStream> {
     use std::os::fd::AsRawFd;
     if socket.as_os_str().len() < 108 {

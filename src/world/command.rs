@@ -1,11 +1,10 @@
-//! Everything that a person, a lab or a demo may do to the world, and its one grammar.
+//! The commands that change or query a world, and their grammar.
 //!
-//! Keys, the palette, the `lab` command in the shell and the labs' YAML all speak these verbs; [`Command`] is the
-//! value behind them, parsed from words ([`Command::parse`]) and shown as the same words again (`Display`).
+//! The screen's keys, the `lab` command and lab files all use these verbs. A [`Command`] is parsed
+//! from words by [`Command::parse`], and `Display` prints the same words.
 //!
-//! Links are named by two groups of machines (`n1,n2 n3`: both directions between the groups) or by one direction
-//! (`--from n1 --to n2`; also `n1>n2`, which a shell takes for a redirection unless it is quoted); `all` stands for every
-//! link.
+//! Links are given as two groups of machines (`n1,n2 n3`, meaning both directions), as one
+//! direction (`--from n1 --to n2`, or `n1>n2`, which must be quoted in a shell), or as `all`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -13,16 +12,17 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use super::Name;
+use crate::i18n::Message;
 
-/// A request to the world. See the module's head for its text form.
+/// A request to the world. The module documentation describes its text form.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Command {
-    /// `nodes N`: have N Raft nodes n1…nN (started if they do not run).
+    /// `nodes N`: starts the Raft nodes n1…nN, unless they are already running.
     Nodes(usize),
-    /// `renew`: all nodes begin anew, with empty logs, on clear links.
+    /// `renew`: restarts all nodes with empty logs and clears all link rules.
     Renew,
-    /// `start WHO…`: start processes that ended.
+    /// `start WHO…`: restarts processes that have exited.
     Start(Vec<Name>),
     /// `kill WHO…`: SIGKILL.
     Kill(Vec<Name>),
@@ -30,41 +30,44 @@ pub enum Command {
     Pause(Vec<Name>),
     /// `resume WHO…`: SIGCONT.
     Resume(Vec<Name>),
-    /// `cut LINKS`: nothing passes; silence, not a reset.
+    /// `cut LINKS`: drops all messages silently, without resetting connections.
     Cut(Links),
-    /// `heal [LINKS]`: back to normal: cuts, holds, delays, losses. Held messages are delivered.
+    /// `heal [LINKS]`: removes cuts, holds, delays and losses. Held messages are delivered.
     Heal(Links),
-    /// `hold LINKS`: messages wait until they are delivered by hand.
+    /// `hold LINKS`: queues messages until they are delivered manually.
     Hold(Links),
-    /// `delay LINKS MS`: each message takes this long.
+    /// `delay LINKS MS`: delays each message by MS milliseconds.
     Delay(Links, u64),
-    /// `drop LINKS PERCENT%`: that share of messages is lost.
+    /// `drop LINKS PERCENT%`: drops that percentage of messages.
     Loss(Links, u8),
-    /// `dup LINKS PERCENT%`: that share of messages arrives twice.
+    /// `dup LINKS PERCENT%`: delivers that percentage of messages twice.
     Double(Links, u8),
-    /// `deliver WHICH`: let one held message arrive.
+    /// `deliver WHICH`: delivers one held message.
     Deliver(Which),
-    /// `drop WHICH`: lose one held message.
+    /// `drop WHICH`: drops one held message.
     Drop(Which),
-    /// `speed X`: the world's clocks run at X times the paper's time; 0.001 to 1.
+    /// `speed X`: runs the world's clocks at X times the speed of the Raft paper (0.001 to 1).
     Speed(f64),
-    /// `freeze`: clocks and links stand still.
+    /// `freeze`: stops the clocks and holds all messages.
     Freeze,
-    /// `thaw`: they go on.
+    /// `thaw`: undoes `freeze`.
     Thaw,
-    /// `step WHO [tick|message|timer]`: in a frozen world, one tick of one machine's clock, its next message, or ticks until
-    /// its timer runs out.
+    /// `step WHO [tick|message|timer]`: in a frozen world, advances one machine by one tick, one
+    /// message, or until its timer expires.
     Step(Name, Step),
-    /// `client NODE WORD…`: a client's request (`SET x 5`) to a node's client port. Gives the reply.
+    /// `client NODE WORD…`: sends a request such as `SET x 5` to a node. Returns the reply.
     Client(Name, Vec<String>),
-    /// `status`: what the world looks like. Gives an object.
+    /// `status`: returns the state of the world as an object.
     Status,
-    /// `log NODE`: a node's log, from its disk. Gives an object with `entries`.
+    /// `log NODE`: returns a node's stored log as an object with `entries`.
     Log(Name),
-    /// `server NAME`: have the server's namespaces. Gives the pid of their holder.
+    /// `server NAME`: creates the server's namespaces if necessary. Returns the PID of the process
+    /// that holds them.
     Server(Name),
-    /// `ask WHO WORD…`: a question that roles of one kind understand (`ask mount:/mnt union`). Gives the answer.
+    /// `ask WHO WORD…`: sends a role-specific request (`ask mount:/mnt union`). Returns the answer.
     Ask(Name, Vec<String>),
+    /// `dup WHICH`: delivers a copy of one held message and keeps the message held.
+    Dup(Which),
 }
 
 /// A set of directed links.
@@ -79,7 +82,7 @@ pub enum Links {
 }
 
 impl Links {
-    /// The machines and processes that are named.
+    /// Returns the machines and processes that the set names.
     pub fn named(&self) -> Vec<&Name> {
         match self {
             Self::All => Vec::new(),
@@ -109,7 +112,7 @@ pub enum Which {
     Oldest(Links),
 }
 
-/// What one step of a frozen world lets pass.
+/// How far one step advances a frozen world.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Step {
@@ -118,11 +121,11 @@ pub enum Step {
     Timer,
 }
 
-/// Why words are not a command: one line that says what is wrong, and what was expected.
+/// A parse error: one line, in the user's language, that says what was expected.
 type Malformed = String;
 
-/// Every verb with its arguments and an example, in the order in which help shows them. The last three are no commands of the
-/// world: `lab` itself carries them out.
+/// Every verb with its arguments and an example, in the order of the help. The `lab` tool handles
+/// the last three itself, so they have no [`Command`].
 pub const VERBS: &[(&str, &str, &str)] = &[
     ("status", "", "status"),
     ("log", "NODE", "log n1"),
@@ -137,7 +140,7 @@ pub const VERBS: &[(&str, &str, &str)] = &[
     ("hold", "LINKS", "hold --from n1 --to n2"),
     ("deliver", "[MESSAGE|LINKS]", "deliver n1#42"),
     ("drop", "[MESSAGE|LINKS] [N%]", "drop all 20%"),
-    ("dup", "[LINKS] N%", "dup all 20%"),
+    ("dup", "[MESSAGE|LINKS] [N%]", "dup all 20%"),
     ("delay", "LINKS MILLISECONDS", "delay n1 n2 200"),
     ("speed", "X", "speed 0.1"),
     ("freeze", "", "freeze"),
@@ -147,11 +150,11 @@ pub const VERBS: &[(&str, &str, &str)] = &[
     ("server", "NAME", "server server2"),
     ("ask", "WHO WORD…", "ask n1 status"),
     ("on", "SERVER COMMAND…", "on server2 gluster peer status"),
-    ("union", "[MOUNTPOINT]", "union /mnt"),
+    ("union", "[MOUNTPOINT|check DIR]", "union /mnt"),
     ("hash", "NAME [DIRECTORY]", "hash notes.txt /mnt"),
 ];
 
-/// The name that was meant, if one is near.
+/// Returns the name that is most similar to `word`, if any is similar enough.
 pub fn near<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let alike =
         names.map(|name| (strsim::jaro(word, name), name)).filter(|(alike, _)| *alike > 0.7);
@@ -164,40 +167,37 @@ impl Command {
         let words: Vec<&str> = words.iter().map(AsRef::as_ref).collect();
         let (&verb, args) = words.split_first().unwrap_or((&"", &[]));
         let Some((_, form, example)) = VERBS.iter().find(|(name, ..)| *name == verb) else {
-            return Err(match near(verb, VERBS.iter().map(|(name, ..)| *name)) {
-                Some(near) => format!("there is no command `{verb}`; did you mean `{near}`?"),
-                None => format!("there is no command `{verb}`; `lab help` lists them"),
-            });
+            let error = match near(verb, VERBS.iter().map(|(name, ..)| *name)) {
+                Some(near) => Message::new("error-no-command-near").with("near", near),
+                None => Message::new("error-no-command"),
+            };
+            return Err(error.with("name", verb).to_string());
         };
-        let misfit = || {
+        let usage_error = || {
             let (line, form) = (words.join(" "), format!("{verb} {form}"));
-            format!("`{line}` does not fit `{}`; for example `lab {example}`", form.trim_end())
+            let error =
+                Message::new("error-usage").with("line", line).with("form", form.trim_end());
+            error.with("example", example).to_string()
         };
         let all = || names(&args.iter().flat_map(|who| who.split(',')).collect::<Vec<_>>());
         let some = |make: fn(Vec<Name>) -> Self| {
-            if args.is_empty() { Err(misfit()) } else { Ok(make(all())) }
+            if args.is_empty() { Err(usage_error()) } else { Ok(make(all())) }
         };
         Ok(match (verb, args) {
-            ("nodes", [n]) => Self::Nodes(read(
-                n,
-                |n| (1..=super::NODES).contains(n),
-                "is no number of nodes: 1 to 9",
-            )?),
+            ("nodes", [n]) => {
+                Self::Nodes(read(n, |n| (1..=super::NODES).contains(n), "error-count")?)
+            }
             ("renew", []) => Self::Renew,
             ("start", _) => some(Self::Start)?,
             ("kill", _) => some(Self::Kill)?,
             ("pause", _) => some(Self::Pause)?,
             ("resume", _) => some(Self::Resume)?,
-            ("cut" | "hold" | "delay", []) => return Err(misfit()),
+            ("cut" | "hold" | "delay", []) => return Err(usage_error()),
             ("cut", links) => Self::Cut(links_of(links)?),
             ("heal", links) => Self::Heal(links_or_all(links)?),
             ("hold", links) => Self::Hold(links_of(links)?),
             ("delay", [links @ .., ms]) => {
-                let ms = read(
-                    ms.trim_end_matches("ms"),
-                    |_| true,
-                    "is no time in milliseconds, which comes last: 200",
-                )?;
+                let ms = read(ms.trim_end_matches("ms"), |_| true, "error-time")?;
                 Self::Delay(links_of(links)?, ms)
             }
             ("drop", [links @ .., share]) if share.ends_with('%') => {
@@ -208,9 +208,10 @@ impl Command {
             }
             ("deliver", which) => Self::Deliver(which_of(which)?),
             ("drop", which) => Self::Drop(which_of(which)?),
+            ("dup", which) => Self::Dup(which_of(which)?),
             ("speed", [x]) => {
                 let fits = |x: &f64| (0.001..=1.0).contains(x);
-                Self::Speed(read(x, fits, "is no speed: 0.001 to 1, which is full speed")?)
+                Self::Speed(read(x, fits, "error-speed")?)
             }
             ("freeze", []) => Self::Freeze,
             ("thaw", []) => Self::Thaw,
@@ -224,11 +225,11 @@ impl Command {
             ("log", [node]) => Self::Log((*node).into()),
             ("server", [name]) => Self::Server((*name).into()),
             ("ask", [who, words @ ..]) => Self::Ask((*who).into(), names(words)),
-            _ => return Err(misfit()),
+            _ => return Err(usage_error()),
         })
     }
 
-    /// The machines and processes that it names.
+    /// Returns the machines and processes that the command names.
     pub fn named(&self) -> Vec<&Name> {
         match self {
             Self::Start(who) | Self::Kill(who) | Self::Pause(who) | Self::Resume(who) => {
@@ -238,7 +239,9 @@ impl Command {
                 links.named()
             }
             Self::Loss(links, _) | Self::Double(links, _) => links.named(),
-            Self::Deliver(Which::Oldest(links)) | Self::Drop(Which::Oldest(links)) => links.named(),
+            Self::Deliver(Which::Oldest(links))
+            | Self::Drop(Which::Oldest(links))
+            | Self::Dup(Which::Oldest(links)) => links.named(),
             Self::Step(who, _) | Self::Client(who, _) | Self::Log(who) | Self::Ask(who, _) => {
                 vec![who]
             }
@@ -273,6 +276,7 @@ impl fmt::Display for Command {
             Self::Double(links, share) => write!(f, "dup {links} {share}%"),
             Self::Deliver(which) => write!(f, "deliver{which}"),
             Self::Drop(which) => write!(f, "drop{which}"),
+            Self::Dup(which) => write!(f, "dup{which}"),
             Self::Speed(x) => write!(f, "speed {x}"),
             Self::Freeze => write!(f, "freeze"),
             Self::Thaw => write!(f, "thaw"),
@@ -310,9 +314,9 @@ fn names(words: &[&str]) -> Vec<Name> {
     words.iter().map(|w| (*w).to_string()).collect()
 }
 
-/// A number that `fits`; `why` says what it is not.
-fn read<T: FromStr>(word: &str, fits: impl Fn(&T) -> bool, why: &str) -> Result<T, Malformed> {
-    word.parse().ok().filter(fits).ok_or_else(|| format!("`{word}` {why}"))
+/// Parses a number that satisfies `fits`. `error` is the id of the message for any other word.
+fn read<T: FromStr>(word: &str, fits: impl Fn(&T) -> bool, error: &str) -> Result<T, Malformed> {
+    word.parse().ok().filter(fits).ok_or_else(|| Message::new(error).with("word", word).to_string())
 }
 
 fn links_of(words: &[&str]) -> Result<Links, Malformed> {
@@ -329,20 +333,15 @@ fn links_of(words: &[&str]) -> Result<Links, Malformed> {
     if let Some(Links::Between(a, b)) = &links
         && let Some(both) = a.iter().find(|name| b.contains(name))
     {
-        return Err(format!("`{both}` stands on both sides"));
+        return Err(Message::new("error-both-groups").with("name", both).to_string());
     }
     let joins_two =
         |links: &Links| links.named().first().is_none_or(|a| links.named().iter().any(|b| a != b));
-    let why = || {
-        format!(
-            "`{}` names no links: n1,n2 n3 (both ways), --from n1 --to n2 (one way), or all",
-            words.join(" ")
-        )
-    };
+    let why = || Message::new("error-links").with("words", words.join(" ")).to_string();
     links.filter(joins_two).ok_or_else(why)
 }
 
-/// The name of one machine.
+/// Parses the name of one machine.
 fn one(word: &str) -> Option<Name> {
     (!word.is_empty() && !word.starts_with('-') && !word.contains(['>', '#', '%', ',']))
         .then(|| word.into())
@@ -360,16 +359,15 @@ fn which_of(words: &[&str]) -> Result<Which, Malformed> {
 }
 
 fn percent(word: &str) -> Result<u8, Malformed> {
-    read(word.trim_end_matches('%'), |share| *share <= 100, "is no percentage: 0% to 100%")
+    read(word.trim_end_matches('%'), |share| *share <= 100, "error-percentage")
 }
 
 #[cfg(test)]
 mod tests {
     use super::{Command, VERBS};
 
-    /// What is shown is what was typed: every verb survives a round through its text.
     #[test]
-    fn words_and_values_are_the_same() {
+    fn every_verb_round_trips_through_its_text() {
         let own = ["on", "union", "hash"];
         let examples =
             VERBS.iter().filter(|(verb, ..)| !own.contains(verb)).map(|(.., example)| *example);
@@ -379,15 +377,15 @@ mod tests {
             "hold all",
             "drop --from n1 --to n2",
             "deliver",
+            "dup n1#42",
         ];
         for line in examples.chain(more) {
             assert_eq!(line.parse::<Command>().map(|c| c.to_string()).as_deref(), Ok(line));
         }
     }
 
-    /// The short form of a link, quoted in a shell, is the same as the long one.
     #[test]
-    fn an_arrow_is_a_direction() {
+    fn an_arrow_is_short_for_from_and_to() {
         for (short, long) in
             [("cut n1>n2", "cut --from n1 --to n2"), ("delay n1>n2 5", "delay --to n2 --from n1 5")]
         {
@@ -395,20 +393,19 @@ mod tests {
         }
     }
 
-    /// Bad input names what was expected.
     #[test]
-    fn a_bad_command_says_what_it_should_be() {
+    fn a_bad_command_says_what_was_expected() {
         for (line, says) in [
             ("", "there is no command ``"),
             ("klil n1", "did you mean `kill`?"),
-            ("kill", "`kill` does not fit `kill WHO…`; for example `lab kill n1`"),
-            ("freeze now", "`freeze now` does not fit `freeze`"),
-            ("nodes 0", "`0` is no number of nodes: 1 to 9"),
-            ("cut n1", "`n1` names no links"),
-            ("cut n1 n1", "stands on both sides"),
-            ("cut --from n1", "names no links"),
-            ("delay n1 n2", "`n2` is no time"),
-            ("speed 7", "`7` is no speed: 0.001 to 1"),
+            ("kill", "`kill` does not match `kill WHO…`; for example: `lab kill n1`"),
+            ("freeze now", "`freeze now` does not match `freeze`"),
+            ("nodes 0", "`0` is not a number of nodes from 1 to 9"),
+            ("cut n1", "`n1` is not a set of links"),
+            ("cut n1 n1", "is in both groups"),
+            ("cut --from n1", "is not a set of links"),
+            ("delay n1 n2", "`n2` is not a delay"),
+            ("speed 7", "`7` is not a speed from 0.001 to 1"),
             ("drop n1 n2 300%", "0% to 100%"),
         ] {
             let said = line.parse::<Command>().unwrap_err().to_string();

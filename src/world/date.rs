@@ -1,15 +1,16 @@
-//! The time, and days from seconds since 1970-01-01.
+//! The current time, and conversion to calendar dates.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Wall time in microseconds since the Unix epoch.
+/// Returns the wall time in microseconds since the Unix epoch.
 pub fn now() -> u64 {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .map_or(0, |d| u64::try_from(d.as_micros()).unwrap_or(u64::MAX))
 }
 
-/// Days since 1970-01-01 → (year, month, day), after Howard Hinnant's `civil_from_days`.
+/// Converts days since 1970-01-01 to (year, month, day), using Howard Hinnant's `civil_from_days`
+/// algorithm.
 pub fn civil(days: u64) -> (u64, u64, u64) {
     let z = days + 719_468;
     let (era, day_of_era) = (z / 146_097, z % 146_097);

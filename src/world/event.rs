@@ -1,4 +1,4 @@
-//! What happened: the one unit of information in the program.
+//! Events: the records from which the screen, the checks and the report learn what happened.
 
 use std::collections::VecDeque;
 
@@ -15,7 +15,7 @@ pub type EventId = String;
 /// One thing that happened, as its reporter saw it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Event {
-    /// Position in the journal, from 1; given by the keeper. 0 before the keeper has seen it.
+    /// The position in the journal, starting at 1. It is 0 until the keeper has assigned it.
     #[serde(default)]
     pub seq: u64,
     pub id: EventId,
@@ -30,7 +30,8 @@ pub struct Event {
 }
 
 impl Event {
-    /// When it happened; a line of the shell is known when it has ended, and counts from when it began.
+    /// Returns the time at which the event started. A shell command is reported when it finishes,
+    /// so its start time is earlier than `at`.
     pub fn began(&self) -> u64 {
         if let What::Typed { began: began @ 1.., .. } = self.what { began } else { self.at }
     }
@@ -40,36 +41,39 @@ impl Event {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum What {
-    /// The world is new; from the seed comes everything that is random in it.
+    /// The world was created. All its randomness derives from the seed.
     Opened { name: String, seed: u64 },
-    /// The world was closed, in whatever way; it goes on now. Nothing runs, and messages on their way are lost.
+    /// The world was closed, cleanly or not, and is now reopening. Nothing is running, and messages
+    /// in flight are lost.
     Closed,
-    /// What ran when the world was closed runs again, but for these: process → why not.
+    /// The processes that were running when the world closed have been restarted. `lost` maps those
+    /// that could not be restarted to the reason.
     Returned { lost: std::collections::BTreeMap<Name, String> },
-    /// Somebody asked for a command.
+    /// A command was requested.
     Command {
         /// The command in its text form, as `lab` would take it.
         text: String,
-        /// Who asked: `screen`, `lab`, `check`, `run`.
+        /// The requester: `screen`, `lab`, `check` or `run`.
         by: String,
         #[serde(default)]
         refused: Option<String>,
     },
-    /// A line was typed in the lab's shell, and has ended.
+    /// A command line that was typed in the lab's shell has finished.
     Typed {
         line: String,
-        /// The folder in which the shell stood afterwards; behind `web:`, if it was typed in another, in the container or on the server web.
+        /// The shell's working directory afterwards. It has the prefix `NAME:` if the line was
+        /// typed in the container or on the server NAME.
         folder: String,
         status: i32,
-        /// The first 4 kB of what came of it, without colours; nothing of a program that took the whole screen.
+        /// The first 4 kB of its output, without colours. Empty for a full-screen program.
         output: String,
-        /// When it began, wall time in microseconds.
+        /// The start time, in microseconds since the epoch.
         #[serde(default)]
         began: u64,
     },
-    /// The speed of the world's clocks, or its freeze, was set.
+    /// The world's clocks were frozen, thawed or set to a new speed.
     Clock {
-        /// 1 is the paper's time; 0.1 is ten times slower.
+        /// 1 is the timing of the Raft paper; 0.1 is ten times slower.
         speed: f64,
         frozen: bool,
     },
@@ -79,23 +83,23 @@ pub enum What {
     Output { line: String },
     /// Something happened on a link between two machines.
     Link(Link),
-    /// Events that a reporter had to leave out because it must never wait.
+    /// A reporter dropped events because its queue was full.
     Lost { count: u64 },
-    /// In the Raft part.
+    /// An event of a Raft node.
     Raft(crate::raft::RaftEvent),
-    /// In a union mount.
+    /// An event of a union mount.
     Union(crate::union::UnionEvent),
-    /// In a replicated volume.
+    /// An event of a volume.
     Volume(crate::volume::VolumeEvent),
-    /// In a container.
+    /// An event of a container.
     Container(ContainerEvent),
-    /// Something lies on a disk otherwise than before, as the keeper read it.
+    /// The keeper found that the contents of a disk have changed.
     Disk(DiskContents),
 }
 
 impl What {
-    /// Whether a world that is closed without a warning must know of it: what runs and how, the rules of links and clocks, and
-    /// what a person did, with all that came of it.
+    /// Returns true if the event must survive a crash: process states, link rules, clock settings
+    /// and typed commands.
     pub fn is_lasting(&self) -> bool {
         match self {
             Self::Opened { .. } | Self::Closed | Self::Returned { .. } | Self::Typed { .. } => true,
@@ -106,18 +110,19 @@ impl What {
         }
     }
 
-    /// Whether a person did it.
+    /// Returns true if the user did this directly.
     pub fn is_act(&self) -> bool {
         matches!(self, Self::Typed { .. })
             || matches!(self, Self::Command { by, .. } if by == "screen")
     }
 
-    /// Whether the nodes began anew with it: what was known of their terms and messages no longer counts.
+    /// Returns true if this resets the Raft nodes, which invalidates their known terms and
+    /// messages.
     pub fn renews(&self) -> bool {
         matches!(self, Self::Command { text, refused: None, .. } if *text == Command::Renew.to_string())
     }
 
-    /// Whether it only says that the nodes live: heartbeats, what is answered to them, timers that begin anew.
+    /// Returns true for routine traffic: heartbeats, their replies and timer resets.
     pub fn is_pulse(&self) -> bool {
         match self {
             Self::Link(Link::Sent(message)) => message.kind.starts_with("AppendEntries"),
@@ -127,7 +132,7 @@ impl What {
         }
     }
 
-    /// Whether something may lie on a disk otherwise after it.
+    /// Returns true if the contents of a disk may have changed with this event.
     pub fn touches_disks(&self) -> bool {
         matches!(
             self,
@@ -145,7 +150,8 @@ impl What {
 #[serde(rename_all = "snake_case")]
 pub enum Process {
     Started {
-        /// What it is: `node`, `mount`, `brick`, `glusterd`, `glustershd`, `client`, `container`.
+        /// The kind of process: `node`, `mount`, `brick`, `glusterd`, `glustershd`, `client` or
+        /// `container`.
         role: String,
         /// The machine that it runs on (`n1`, `server1`); empty for the world itself.
         machine: Name,
@@ -156,20 +162,21 @@ pub enum Process {
     /// It was continued with SIGCONT.
     Resumed,
     Ended {
-        /// In words: `killed by SIGKILL`, `exited with 1`.
+        /// For example `killed by SIGKILL` or `exited with 1`.
         how: String,
     },
-    /// How it is begun anew as it is now, should the world be closed.
+    /// How to restart the process in its current state when the world reopens.
     Recipe(Recipe),
 }
 
-/// By which words a process is begun, and where.
+/// The command line that starts a process, and where to run it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Recipe {
     /// The machine, by its hostname.
     pub machine: Name,
     pub folder: String,
-    /// The command and its arguments. It returns when the process answers, or is the process itself.
+    /// The command and its arguments. The command either becomes the process or returns once the
+    /// process is ready.
     pub words: Vec<String>,
 }
 
@@ -181,19 +188,19 @@ pub enum Link {
     Sent(Message),
     /// It reached the other end.
     Delivered { id: EventId },
-    /// It was lost on the way.
+    /// It was dropped.
     Dropped {
         id: EventId,
         /// `cut`, `loss`, `asked`, `receiver down`.
         why: String,
     },
-    /// It waits on a held link until it is delivered by hand.
+    /// It is held until it is delivered manually.
     Held { id: EventId },
     /// The rule of a link changed.
     Rule { from: Name, to: Name, rule: LinkRule },
 }
 
-/// A message on its way between two machines, as far as the link knows it.
+/// A message in flight between two machines, as the link switch sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
     pub id: EventId,
@@ -201,19 +208,19 @@ pub struct Message {
     pub to: Name,
     /// The message's name in its protocol: `AppendEntries`, `RequestVote`.
     pub kind: String,
-    /// Its telling arguments, short: `term 3, prevLogIndex 7`.
+    /// A short summary of its main arguments: `term 3, prevLogIndex 7`.
     pub note: String,
 }
 
-/// How a directed link treats what is sent over it. The default lets everything through at once.
+/// The faults of a directed link. The default delivers every message immediately.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LinkRule {
-    /// Nothing passes; silence, not a reset.
+    /// Drops every message silently, without resetting the connection.
     pub cut: bool,
-    /// Messages wait until they are delivered by hand.
+    /// Holds messages until they are delivered manually.
     pub held: bool,
-    /// Each message takes this long, in milliseconds of the wall clock.
+    /// The delay of each message, in milliseconds of wall time.
     pub delay_ms: u64,
     /// Percentage of messages that are lost, 0–100.
     pub loss: u8,
@@ -222,14 +229,14 @@ pub struct LinkRule {
 }
 
 impl LinkRule {
-    /// Whether the link does anything but pass messages on.
+    /// Returns true if the link has no fault.
     pub fn is_clear(&self) -> bool {
         *self == Self::default()
     }
 }
 
-/// What happened, without what a world that was left did by itself to be as it was: that is nobody's doing. Copies that are
-/// healed meanwhile were not before.
+/// Filters out the events that reopening a world caused, because the user did not cause them. Heals
+/// and split-brains are kept, because they are new even if they happen while the world reopens.
 pub fn lived<E: AsRef<Event>>(events: &[E]) -> impl Iterator<Item = &E> {
     let (mut is_away, mut is_back) = (false, false);
     events.iter().filter(move |event| {
@@ -237,7 +244,8 @@ pub fn lived<E: AsRef<Event>>(events: &[E]) -> impl Iterator<Item = &E> {
         match what {
             What::Closed => (is_away, is_back) = (true, true),
             What::Returned { .. } => is_away = false,
-            // Before that the lab has who led lead again, for which time stands still.
+            // Until the user's next command, the lab may freeze time to restore the previous
+            // leader.
             What::Command { by, .. } if by != "check" => is_back = false,
             _ => {}
         }
@@ -249,8 +257,8 @@ pub fn lived<E: AsRef<Event>>(events: &[E]) -> impl Iterator<Item = &E> {
     })
 }
 
-/// Puts an item behind all that happened before it. Each process reports by its own line, so that an effect may be heard of
-/// before its cause; but all tell the time by one clock.
+/// Inserts an item in time order and keeps at most `most` items. Processes report over separate
+/// connections, so an effect can arrive before its cause, but they all use the same clock.
 pub(super) fn in_time<T>(queue: &mut VecDeque<T>, item: T, most: usize, at: impl Fn(&T) -> u64) {
     if queue.len() == most {
         queue.pop_front();

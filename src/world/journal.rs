@@ -1,9 +1,9 @@
-//! The events on disk: one JSON object a line, in `seq` order.
+//! The journal: a world's events on disk, one JSON object per line, in `seq` order.
 //!
-//! A world is a fold over its journal. The file rotates within a bound: when a segment is full the next one begins
-//! with a snapshot of the [`World`] (`{"snapshot": …}`), and the segment before the last is removed, so that a world
-//! that runs for weeks costs at most [`KEEP`] segments. A line that is no event (cut off by a crash, or of another version of
-//! the program) is left out on reading.
+//! Replaying the journal reconstructs the [`World`]. When a segment is full, the next one starts
+//! with a snapshot (`{"snapshot": …}`) and the oldest is removed, so a journal never has more than
+//! [`KEEP`] segments. The reader skips lines that are not events, such as a line truncated by a
+//! crash. The file `format` holds the format version.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufRead, BufReader, BufWriter, Write};
@@ -12,16 +12,26 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::{Event, World};
+use crate::files::stored;
 
 /// A segment is full at this size, in bytes.
 pub const SEGMENT: u64 = 32 << 20;
-/// How many segments are kept.
+/// The number of segments that are kept.
 pub const KEEP: usize = 4;
 
-/// The first line of a segment that another one went before, and of a moment.
+/// The first line of a moment file, and of every segment except the first.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Beginning {
     pub snapshot: Box<World>,
+    /// The format version. It follows `snapshot` because readers recognise a moment file by that key.
+    #[serde(default)]
+    format: u64,
+}
+
+impl Beginning {
+    pub fn new(world: World) -> Self {
+        Self { snapshot: Box::new(world), format: stored::FORMAT }
+    }
 }
 
 /// The writer of a world's journal.
@@ -32,29 +42,30 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Opens the journal in folder `dir` (made if missing) for appending.
+    /// Opens the journal in `dir` for appending, and creates it if necessary.
     pub fn open(dir: &Path) -> io::Result<Self> {
         fs::create_dir_all(dir)?;
+        stored::mark_folder(dir).map_err(io::Error::other)?;
         let path = segments(dir)?.pop().unwrap_or_else(|| segment(dir, 1));
         let file = OpenOptions::new().create(true).append(true).open(&path)?;
-        let size = whole(&fs::read(&path)?);
+        let size = complete_length(&fs::read(&path)?);
         file.set_len(size)?;
         Ok(Self { dir: dir.into(), out: BufWriter::with_capacity(1 << 16, file), size })
     }
 
-    /// Appends one event. `world` is the picture with this event already folded in; it begins the next segment when
-    /// this one is full.
+    /// Appends one event. `world` must already include the event; it becomes the snapshot if the
+    /// segment is now full.
     pub fn append(&mut self, event: &Event, world: &World) -> io::Result<()> {
         self.write(&serde_json::to_vec(event)?)?;
         if self.size >= SEGMENT { self.rotate(world) } else { Ok(()) }
     }
 
-    /// Hands what is buffered to the kernel.
+    /// Writes the buffered events to the file.
     pub fn flush(&mut self) -> io::Result<()> {
         self.out.flush()
     }
 
-    /// The segment that is being written.
+    /// Returns the segment that is being written.
     pub fn file(&self) -> io::Result<File> {
         self.out.get_ref().try_clone()
     }
@@ -71,7 +82,7 @@ impl Journal {
         let next = old.last().and_then(|p| number(p)).unwrap_or(0) + 1;
         self.out = BufWriter::with_capacity(1 << 16, File::create(segment(&self.dir, next))?);
         self.size = 0;
-        self.write(&serde_json::to_vec(&Beginning { snapshot: Box::new(world.clone()) })?)?;
+        self.write(&serde_json::to_vec(&Beginning::new(world.clone()))?)?;
         for path in old.iter().rev().skip(KEEP - 1) {
             fs::remove_file(path)?;
         }
@@ -79,8 +90,10 @@ impl Journal {
     }
 }
 
-/// Folds the journal in `dir`, oldest event first: `see` gets each with the world that it left behind. Gives the last world.
+/// Replays the journal in `dir`, calling `see` with each event and the state after it. Returns the
+/// final state.
 pub fn replay(dir: &Path, mut see: impl FnMut(&World, Event)) -> io::Result<World> {
+    stored::check_folder(dir).map_err(io::Error::other)?;
     let mut world = World::default();
     for (i, path) in segments(dir)?.into_iter().enumerate() {
         for (n, line) in BufReader::new(File::open(path)?).split(b'\n').enumerate() {
@@ -90,7 +103,7 @@ pub fn replay(dir: &Path, mut see: impl FnMut(&World, Event)) -> io::Result<Worl
                 see(&world, event);
             } else if i == 0
                 && n == 0
-                && let Ok(Beginning { snapshot }) = serde_json::from_slice(&line)
+                && let Ok(Beginning { snapshot, .. }) = serde_json::from_slice(&line)
             {
                 world = *snapshot;
             }
@@ -99,14 +112,15 @@ pub fn replay(dir: &Path, mut see: impl FnMut(&World, Event)) -> io::Result<Worl
     Ok(world)
 }
 
-/// The journal in `dir` as the world it adds up to, and the events that are kept, oldest first.
+/// Returns the final state of the journal in `dir` and its stored events, oldest first.
 pub fn read(dir: &Path) -> io::Result<(World, Vec<Event>)> {
     let mut events = Vec::new();
     let world = replay(dir, |_, event| events.push(event))?;
     Ok((world, events))
 }
 
-/// The world as it was after event `seq`, and the events since; `None` if that is not kept any more.
+/// Returns the state after event `seq` and all later events, or `None` if that event is no longer
+/// stored.
 pub fn recall(dir: &Path, seq: u64) -> io::Result<Option<(World, Vec<Event>)>> {
     let mut found = None;
     replay(dir, |world, event| match &mut found {
@@ -117,8 +131,8 @@ pub fn recall(dir: &Path, seq: u64) -> io::Result<Option<(World, Vec<Event>)>> {
     Ok(found)
 }
 
-/// How many bytes of a segment are whole lines; the next event must not be written behind half a one.
-fn whole(text: &[u8]) -> u64 {
+/// Returns the length of the complete lines, so that no event is appended to a truncated line.
+fn complete_length(text: &[u8]) -> u64 {
     text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end as u64 + 1)
 }
 
@@ -130,7 +144,7 @@ fn number(path: &Path) -> Option<u64> {
     path.file_stem()?.to_str()?.parse().ok()
 }
 
-/// The segments in order.
+/// Returns the paths of the segments, in order.
 fn segments(dir: &Path) -> io::Result<Vec<PathBuf>> {
     let mut paths: Vec<_> = fs::read_dir(dir)?
         .filter_map(|e| Some(e.ok()?.path()))

@@ -1,24 +1,23 @@
-//! # The world: one picture, what changes it, what may be asked of it
+//! # The world: its state, its events and its commands
 //!
-//! Every role of the program reports what happened to it as an [`Event`]. The keeper stamps each event with a
-//! sequence number, appends it to the [`Journal`] and folds it into the [`World`]; the screen and the checks
-//! fold the same events and so see the same picture. There is no other way to learn anything about the world,
-//! and no other way to change it than a [`Command`].
+//! Every process of a world reports what happens to it as an [`Event`]. The keeper, which is the
+//! world's supervisor process, numbers each event, appends it to the [`Journal`] and applies it to
+//! the [`World`]. The screen and the checks apply the same events, so they all see the same state.
+//! A [`Command`] is the only way to ask the keeper for a change.
 //!
-//! * [`event`]: who, when, because of what, and what happened.
-//! * [`command`]: the verbs (`kill n1`, `cut n1,n2 n3`, `speed 0.1`, …) and their one grammar.
-//! * [`world_state`]: the `World` and its fold. [`raft`], [`union`], [`volume`], [`container`] hold its four large parts,
-//!   [`storage_era`] what the timeline tells of the last three.
-//! * [`disks`]: what lies on the disks, whoever put it there.
-//! * [`wire`]: what the keeper and its clients say to each other, and the frame of a message between machines.
-//! * [`reporter`]: the small client with which a role reports events and is asked things.
-//! * [`client`]: what a client of the keeper needs.
-//! * [`status`]: the picture as one JSON object for scripts.
-//! * [`date`]: days and clocks from seconds.
-//! * [`state_folder`]: the folder in which all is kept. [`journal`]: the events on disk, one JSON object a line.
-//!   [`moment`]: a piece of them for somebody else.
+//! * [`event`] defines the events, and [`command`] the verbs (`kill n1`, `cut n1,n2 n3`) and their
+//!   grammar.
+//! * [`world_state`] defines the `World`. [`raft`], [`union`], [`volume`] and [`container`] hold
+//!   its four large parts, and [`storage_era`] the history for the storage timeline.
+//! * [`disks`] describes the files on bricks, branches and containers.
+//! * [`wire`] defines the protocols. Roles use them through [`reporter`], and clients through
+//!   [`client`].
+//! * [`status`] is the state as one JSON object, for scripts.
+//! * [`state_folder`] is where everything is stored, [`journal`] stores the events, and [`moment`]
+//!   exports an excerpt.
+//! * [`date`] converts timestamps.
 //!
-//! Left out: the journal is not a log for recovery. The roles own their state; the journal is what was seen.
+//! The journal only records observations. Each role recovers its own state from its own files.
 
 pub mod client;
 pub mod command;
@@ -45,12 +44,12 @@ pub use journal::Journal;
 pub use reporter::Reporter;
 pub use world_state::World;
 
-/// How many Raft nodes a world has at most: `n1`, `n2`, …
+/// The maximum number of Raft nodes: `n1`, `n2`, …
 pub const NODES: usize = 9;
-/// How many storage servers it has: `server1`, `server2`, …
+/// The number of storage servers: `server1`, `server2`, …
 pub const SERVERS: usize = 4;
 
-/// Where this variable is set, a check looks: who enters a container leaves no event behind.
+/// Set in the environment of a lab check, so that attaching to a container creates no event.
 pub const UNSEEN: &str = "TERRARIUM_UNSEEN";
 
 /// The name of a machine or process of the world: `n1`, `server2`, `server1/glusterd`.

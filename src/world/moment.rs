@@ -1,7 +1,8 @@
-//! A moment to share: a piece of a world's journal as one file, which somebody else's screen opens at its end.
+//! Moment files: an excerpt of a world's journal that someone else can open on their screen.
 //!
-//! It is the journal's own lines, packed: the picture with which the piece begins, then what happened. What was said and typed before
-//! is not in that picture. Whatever comes back may be anything: it is unpacked within a bound.
+//! A moment file is gzipped journal lines: a state snapshot, then the events that followed. The
+//! snapshot excludes earlier output and typed commands. Files may come from anyone, so the reader
+//! limits their uncompressed size.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -15,17 +16,21 @@ use flate2::write::GzEncoder;
 use super::client::{Client, Update};
 use super::journal::Beginning;
 use super::{Event, World};
+use crate::files::stored;
+use crate::i18n::Message;
 
-/// How much is shared, in microseconds.
+/// The length of the excerpt, in microseconds.
 const MINUTE: u64 = 60_000_000;
-/// What a file may hold once it is unpacked, in bytes; a lecture of an hour has some 20 million.
-const MOST: u64 = 64 << 20;
+/// The limit on a file's uncompressed size, in bytes. A one-hour lecture takes about 20 MB.
+const SIZE_LIMIT: u64 = 64 << 20;
 
-/// Writes the minute that ends with event `until`, or now; or the `whole` life of the world up to there.
+/// Writes the minute that ends at event `until` (default: now). With `whole`, writes everything up
+/// to that event.
 pub fn write(client: &Client, until: Option<u64>, whole: bool, file: impl Write) -> io::Result<()> {
     let mut start = since(client, until)?.0;
     let (end, from) = (start.seq, start.at.saturating_sub(MINUTE));
-    // A picture holds the last events only, so it may be some steps to the one with which the minute begins.
+    // A snapshot holds only the most recent events, so finding the start of the minute can take
+    // several steps.
     let before = |world: &World| match world.recent.iter().find(|event| event.at >= from) {
         _ if whole => 1,
         first => first.map_or(world.seq, |first| first.seq.saturating_sub(1).max(1)),
@@ -33,14 +38,14 @@ pub fn write(client: &Client, until: Option<u64>, whole: bool, file: impl Write)
     while before(&start) < start.seq {
         let earlier = since(client, Some(before(&start)))?.0;
         if earlier.seq != before(&start) {
-            break; // the journal does not have it any more
+            break; // the journal no longer has this event
         }
         start = earlier;
     }
     let (mut start, events) = since(client, Some(start.seq))?;
     (start.recent, start.output) = Default::default();
     let (mut last, mut packed) = (start.seq, GzEncoder::new(file, Compression::best()));
-    writeln!(packed, "{}", serde_json::to_string(&Beginning { snapshot: Box::new(start) })?)?;
+    writeln!(packed, "{}", serde_json::to_string(&Beginning::new(start))?)?;
     while last < end {
         let Ok(Update::Event(event)) = events.recv() else { return Err(gone()) };
         last = event.seq;
@@ -49,31 +54,36 @@ pub fn write(client: &Client, until: Option<u64>, whole: bool, file: impl Write)
     packed.finish()?.flush()
 }
 
-/// The world as it was after event `seq`, or is; and what happens from then on.
+/// Returns the state after event `seq` (default: the current state) and the events that follow.
 fn since(client: &Client, seq: Option<u64>) -> io::Result<(World, Receiver<Update>)> {
-    let (tell, told) = channel();
-    client.watch_since(seq, move |update| drop(tell.send(update)))?;
-    let Ok(Update::Snapshot(world)) = told.recv() else { return Err(gone()) };
-    Ok((*world, told))
+    let (sender, updates) = channel();
+    client.watch_since(seq, move |update| drop(sender.send(update)))?;
+    let Ok(Update::Snapshot(world)) = updates.recv() else { return Err(gone()) };
+    Ok((*world, updates))
 }
 
 fn gone() -> io::Error {
-    io::Error::other("the world has ended (its keeper is gone)")
+    io::Error::other(super::client::gone())
 }
 
-/// What a file holds.
+/// The contents of a moment file.
 pub struct Moment {
     pub start: World,
-    /// What happened since, oldest first.
+    /// The events after `start`, oldest first.
     pub events: Vec<Event>,
-    /// Whether all of it could be read.
+    /// False if part of the file could not be read.
     pub whole: bool,
 }
 
-/// Reads a file; of one that is damaged, or from another version of the program, what can be read.
+/// Reads a moment file. If it is damaged after the snapshot, returns the events that can be read.
 pub fn read(file: &Path) -> io::Result<Moment> {
-    let bad = |why: &str| io::Error::new(io::ErrorKind::InvalidData, why);
-    let mut text = BufReader::new(GzDecoder::new(BufReader::new(File::open(file)?)).take(MOST));
+    let invalid = |message: Message| io::Error::new(io::ErrorKind::InvalidData, message);
+    let bad = |id: &str| invalid(Message::new(id));
+    if std::fs::metadata(file)?.len() > SIZE_LIMIT {
+        return Err(bad("error-moment-large"));
+    }
+    let mut text =
+        BufReader::new(GzDecoder::new(BufReader::new(File::open(file)?)).take(SIZE_LIMIT));
     let mut first = Vec::new();
     let begun = text.read_until(b'\n', &mut first);
     if begun.is_err() || !first.starts_with(br#"{"snapshot":"#) {
@@ -81,12 +91,21 @@ pub fn read(file: &Path) -> io::Result<Moment> {
         let is_cast =
             head.is_some_and(|head| head.is_ok_and(|head| head.contains(r#""version":"#)));
         return Err(bad(match is_cast {
-            true => "this is a recording: asciinema play shows it",
-            false => "this is no moment and no lecture that Terrarium wrote",
+            true => "error-moment-cast",
+            false => "error-not-a-moment",
         }));
     }
-    let Ok(Beginning { snapshot }) = serde_json::from_slice(&first) else {
-        return Err(bad("it is damaged, or another version of Terrarium wrote it"));
+    #[derive(serde::Deserialize)]
+    struct Version {
+        format: u64,
+    }
+    if let Ok(Version { format }) = serde_json::from_slice(&first)
+        && format > stored::FORMAT
+    {
+        return Err(invalid(Message::new("error-moment-newer").with("found", format)));
+    }
+    let Ok(Beginning { snapshot, .. }) = serde_json::from_slice(&first) else {
+        return Err(bad("error-moment-damaged"));
     };
     let (mut events, mut whole) = (Vec::new(), true);
     for line in text.by_ref().split(b'\n') {
@@ -100,7 +119,7 @@ pub fn read(file: &Path) -> io::Result<Moment> {
         }
     }
     if text.get_ref().limit() == 0 {
-        return Err(bad("it is larger than anything that Terrarium writes"));
+        return Err(bad("error-moment-large"));
     }
     Ok(Moment { start: *snapshot, events, whole })
 }

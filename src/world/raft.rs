@@ -1,4 +1,4 @@
-//! The Raft part of the picture: each node's state of Figure 2 as it last reported it.
+//! The state of the Raft nodes: the variables of Figure 2, as each node last reported them.
 
 use std::collections::BTreeMap;
 
@@ -6,33 +6,34 @@ use serde::{Deserialize, Serialize};
 
 use crate::raft::{EntryView, Index, NodeName, RaftEvent, Role, TAIL, Term};
 
-/// What is known of the Raft nodes.
+/// The known state of the Raft cluster.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Picture {
-    /// The nodes by name. A node that ended stays, with `alive` false and its durable state.
+    /// The nodes by name. A node that has exited remains, with its persistent state and `alive`
+    /// false.
     pub nodes: BTreeMap<NodeName, Node>,
-    /// Who led which term, oldest first; the last [`ERAS`].
+    /// The last [`ERAS`] leaderships, oldest first.
     #[serde(default)]
     pub eras: Vec<Era>,
 }
 
-/// How many eras are remembered.
+/// The number of leaderships that are remembered.
 pub const ERAS: usize = 100;
 
-/// The time in which a node led a term.
+/// The period in which a node was the leader of a term.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Era {
     pub leader: NodeName,
     pub term: Term,
     /// When it won, wall time in microseconds.
     pub from: u64,
-    /// When it stepped down or ended, if it did.
+    /// When it stepped down or exited, if it did.
     pub until: Option<u64>,
-    /// Whether its process ended.
+    /// True if the period ended because its process exited.
     pub fell: bool,
 }
 
-/// One node as it last reported itself.
+/// The last reported state of one node.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Node {
     pub alive: bool,
@@ -40,16 +41,17 @@ pub struct Node {
     pub term: Term,
     pub voted_for: Option<NodeName>,
     pub leader: Option<NodeName>,
-    /// Who granted it a vote in this term, itself included; a candidate's tally.
+    /// The nodes that voted for it in this term, including itself.
     pub votes: Vec<NodeName>,
     pub commit: Index,
     pub applied: Index,
-    /// Up to where its log was ever known to be committed. A restart forgets `commit`, but what is committed stays so.
+    /// The highest index that it ever knew to be committed. Unlike `commit`, this survives a
+    /// restart.
     #[serde(default)]
     pub settled: Index,
     /// The tail of its log, ascending, at most [`TAIL`] entries.
     pub log: Vec<EntryView>,
-    /// Index up to which a snapshot replaced the log.
+    /// The last index that a snapshot has replaced.
     pub snapshot: Index,
     /// The running election timer: wall time of its start and its length, both in microseconds.
     pub timer: Option<(u64, u64)>,
@@ -58,24 +60,24 @@ pub struct Node {
 }
 
 impl Node {
-    /// Index of its last entry.
+    /// Returns the index of its last entry.
     pub fn last(&self) -> Index {
         self.log.last().map_or(self.snapshot, |e| e.index)
     }
 
-    /// Its entry at an index, if it is known.
+    /// Returns its entry at `index`, if that is known.
     pub fn entry(&self, index: Index) -> Option<&EntryView> {
         self.log.get(self.log.binary_search_by_key(&index, |e| e.index).ok()?)
     }
 
-    /// Term of its last entry that is known; 0 if none is.
+    /// Returns the term of its last known entry, or 0.
     pub fn last_term(&self) -> Term {
         self.log.last().map_or(0, |e| e.term)
     }
 }
 
 impl Picture {
-    /// The leader of the highest term, if a live node says that it is one.
+    /// Returns the live leader with the highest term.
     pub fn leader(&self) -> Option<(&NodeName, &Node)> {
         self.nodes
             .iter()
@@ -83,27 +85,27 @@ impl Picture {
             .max_by_key(|(_, n)| n.term)
     }
 
-    /// Whether a node knows that an entry of its log is committed; or the entry is lost, for another is committed in its place.
-    /// `None`: neither.
+    /// Returns `Some(true)` if `node` knows that the entry is committed, `Some(false)` if a
+    /// different entry is committed at that index, and otherwise `None`.
     pub fn known(&self, node: &Node, entry: &EntryView) -> Option<bool> {
         if node.settled >= entry.index { Some(true) } else { self.fate(entry).filter(|fate| !fate) }
     }
 
-    /// Whether an entry is committed, which is so for good as soon as one node knows it; or lost, for another is committed in
-    /// its place. `None`: neither yet.
+    /// Returns `Some(true)` if any node knows that the entry is committed, `Some(false)` if a
+    /// different entry is committed at that index, and `None` if it is undecided.
     pub fn fate(&self, entry: &EntryView) -> Option<bool> {
         let settled = self.nodes.values().filter(|n| n.settled >= entry.index);
         let terms: Vec<Term> = settled.filter_map(|n| Some(n.entry(entry.index)?.term)).collect();
         (!terms.is_empty()).then(|| terms.contains(&entry.term))
     }
 
-    /// What one sees of the nodes at a glance.
+    /// Returns the fields of each node that the diagram shows.
     pub(super) fn glance(&self) -> Vec<impl PartialEq> {
         let node = |n: &Node| (n.alive, n.role, n.term, n.votes.clone(), n.log.clone(), n.settled);
         self.nodes.values().map(node).collect()
     }
 
-    /// The process of node `who` ended: what was volatile is gone (Figure 2).
+    /// Discards the volatile state (Figure 2) of a node whose process has exited.
     pub fn ended(&mut self, who: &str, at: u64) {
         self.note_leader(who, at, None);
         self.eras
@@ -116,7 +118,7 @@ impl Picture {
         }
     }
 
-    /// Folds one event, reported by node `who` at wall time `at` (microseconds since the epoch), into the picture.
+    /// Applies an event that node `who` reported at `at` (microseconds since the epoch).
     pub fn apply(&mut self, who: &str, at: u64, happening: &RaftEvent) {
         if let RaftEvent::State { term, role, .. } = happening {
             self.note_leader(who, at, (*role == Role::Leader).then_some(*term));
@@ -124,7 +126,7 @@ impl Picture {
         self.nodes.entry(who.into()).or_default().apply(at, happening);
     }
 
-    /// Node `who` leads this term, or none.
+    /// Records the term that `who` now leads, if any.
     fn note_leader(&mut self, who: &str, at: u64, leads: Option<Term>) {
         let open = self.eras.iter_mut().find(|era| era.leader == who && era.until.is_none());
         if open.as_ref().map(|era| era.term) == leads {
@@ -134,7 +136,7 @@ impl Picture {
         if let Some(term) = leads {
             let surplus = (self.eras.len() + 1).saturating_sub(ERAS);
             self.eras.drain(..surplus);
-            // Who hears late that it won may be behind the next one already.
+            // A node can learn of its victory after a later leader has already been elected.
             let place =
                 self.eras.iter().rposition(|era| era.term < term).map_or(0, |last| last + 1);
             self.eras.insert(

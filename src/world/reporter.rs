@@ -1,8 +1,9 @@
-//! The small client with which a role reports events and is asked things.
+//! The client with which a role reports events to the keeper and answers its questions.
 //!
-//! Watching must not change what is watched: [`Reporter::report`] never waits. Events go into a bounded queue that
-//! a thread of its own writes to the keeper's socket; when the queue is full the event is counted instead, and the
-//! count is reported as [`What::Lost`] when there is room again. Without a keeper (a role run by hand) it does nothing.
+//! Observation must not slow down the observed process, so [`Reporter::report`] never blocks.
+//! Events go into a bounded queue that a separate thread writes to the keeper's socket. When the
+//! queue is full, events are dropped and counted, and the count is later reported as
+//! [`What::Lost`]. A role that was started without a keeper reports nothing.
 
 use std::io::{BufWriter, Write};
 use std::os::unix::net::UnixStream;
@@ -17,13 +18,13 @@ use super::event::Recipe;
 use super::wire::{Ask, FromKeeper, ToKeeper, read_frame, write_frame};
 use super::{Event, EventId, Name, What};
 
-/// How many events may wait for the keeper.
+/// The number of events that can wait in the queue.
 const QUEUE: usize = 4096;
 
 /// The answer to an [`Ask`].
 pub type Answer = Result<serde_json::Value, String>;
 
-/// A role's line to the keeper. Cheap to clone; all clones share one connection.
+/// A role's connection to the keeper. Clones are cheap and share the connection.
 #[derive(Clone)]
 pub struct Reporter {
     shared: Arc<Shared>,
@@ -44,9 +45,9 @@ pub struct Introduction {
     pub name: Name,
     pub role: String,
     pub machine: Name,
-    /// Where it takes machine-wire connections.
+    /// The address at which it accepts connections from other machines.
     pub listen: Option<std::net::SocketAddr>,
-    /// Words that it needs to be begun anew, beside those that it was begun by.
+    /// Arguments to add to its original command line when it is restarted.
     pub also: Vec<String>,
 }
 
@@ -58,25 +59,27 @@ pub struct Question {
 }
 
 impl Question {
-    /// A question with a number of its own; `queue` takes the answer.
+    /// Creates a question whose answer is sent to `queue`.
     pub fn new(ask: Ask, id: u64, queue: SyncSender<ToKeeper>) -> Self {
         Self { ask, id, queue }
     }
 
-    /// Answers. May be called from any thread, and waits for room in the queue: an answer is never left out.
+    /// Sends the answer, from any thread. Blocks if the queue is full, because answers must not be
+    /// dropped.
     pub fn answer(self, result: Answer) {
         let _ = self.queue.send(ToKeeper::Answer { id: self.id, result });
     }
 }
 
 impl Reporter {
-    /// A reporter without a keeper.
+    /// Creates a reporter that discards its events.
     pub fn silent(name: &str) -> Self {
         Self::new(name, None)
     }
 
-    /// Connects to the keeper at `socket`, introduces the role, and calls `asked` (on a thread of its own) for each
-    /// question. When the connection ends, later events go nowhere and `asked` is dropped.
+    /// Connects to the keeper at `socket` and introduces the role. Calls `asked` on a separate
+    /// thread for each question. When the connection ends, `asked` is dropped and later events are
+    /// discarded.
     pub fn connect(
         socket: &Path,
         introduction: Introduction,
@@ -112,12 +115,12 @@ impl Reporter {
         Self { shared: Arc::new(Shared { name: name.into(), queue, next, lost, queued, written }) }
     }
 
-    /// Whether anybody listens.
+    /// Returns true if the reporter is connected to a keeper.
     pub fn is_watched(&self) -> bool {
         self.shared.queue.is_some()
     }
 
-    /// Reports that something happened; gives the event's id, for later events and messages to name as their cause.
+    /// Reports an event. Returns its id, which later events and messages can name as their cause.
     pub fn report(&self, cause: Option<EventId>, what: What) -> EventId {
         let id = self.next_id();
         let Some(queue) = &self.shared.queue else { return id };
@@ -134,7 +137,8 @@ impl Reporter {
         id
     }
 
-    /// Waits, at most `limit`, until what was reported so far has been written: for a role that is about to end.
+    /// Waits up to `limit` until all reported events have been written. A role calls this before it
+    /// exits.
     pub fn flush(&self, limit: Duration) {
         let (begun, wanted) = (Instant::now(), self.shared.queued.load(Relaxed));
         while self.is_watched()
@@ -145,7 +149,7 @@ impl Reporter {
         }
     }
 
-    /// The next free event id, for a message that will be an event on the link. Unique.
+    /// Allocates a unique event id for a message that the link switch will report.
     pub fn next_id(&self) -> EventId {
         format!("{}#{}", self.shared.name, self.shared.next.fetch_add(1, Relaxed))
     }
@@ -162,10 +166,11 @@ impl Reporter {
     }
 }
 
-/// Words that keep a command on its terminal; begun anew, it has none.
+/// Flags that keep a command in the foreground. A restarted process has no terminal, so they are
+/// removed.
 const IN_FRONT: [&str; 3] = ["--no-daemon", "--foreground", "-F"];
 
-/// How this process was begun, with words of which some may be there already.
+/// Returns this process's command line, with the arguments in `also` added if they are missing.
 fn own_recipe(also: Vec<String>) -> Recipe {
     let machine = nix::unistd::gethostname()
         .map(|name| name.to_string_lossy().into_owned())
@@ -178,7 +183,7 @@ fn own_recipe(also: Vec<String>) -> Recipe {
     Recipe { machine, folder, words }
 }
 
-/// Writes what waits, in batches, until every sender or the keeper is gone.
+/// Writes queued messages in batches until all senders are dropped or the keeper exits.
 fn write_all(stream: UnixStream, waiting: &Receiver<ToKeeper>, events: &AtomicU64) {
     let mut out = BufWriter::with_capacity(1 << 16, stream);
     while let Ok(first) = waiting.recv() {

@@ -1,12 +1,12 @@
-//! Where the program keeps things on the machine: one folder of the person's own.
+//! The private folder in which the program stores a user's progress, settings and worlds.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
-/// `$XDG_STATE_HOME/terrarium`, else `~/.local/state/terrarium`. Without `$HOME` the home is the one that the system knows; a place
-/// that others can write to, such as `/tmp`, never stands in for it. Nothing if there is no home at all. It is made, and closed
-/// to others: homework lies there.
+/// Returns `$XDG_STATE_HOME/terrarium`, or else `~/.local/state/terrarium`, and creates it with
+/// mode 0700 because it holds homework. Without `$HOME`, the home comes from the user database.
+/// Returns `None` if there is no home; a shared folder such as `/tmp` is never used instead.
 pub fn folder() -> Option<PathBuf> {
     let set =
         |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());

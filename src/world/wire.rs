@@ -1,11 +1,14 @@
-//! What goes over the program's own sockets.
+//! The messages on the program's own sockets.
 //!
-//! Two wires, both of length-delimited frames (4 bytes, big-endian) that hold [postcard](https://postcard.jamesmunns.com):
+//! Both protocols use length-delimited frames (4 bytes, big-endian) that contain
+//! [postcard](https://postcard.jamesmunns.com) values:
 //!
-//! * **keeper wire**: one Unix socket ([`socket_path`]). A role says [`ToKeeper::Hello`] and then reports events and
-//!   answers what it is asked; a client (screen, `lab`, `run`) asks for commands or watches the world.
-//! * **machine wire**: between machines, over TCP. Every frame is an [`Envelope`]: who, to whom, and a name that
-//!   the link switch can show; the body belongs to the protocol and is opaque to the switch.
+//! * The **keeper protocol** runs over one Unix socket ([`socket_path`]). A role (a node, brick,
+//!   mount or other process of the world) sends [`ToKeeper::Hello`], then reports events and
+//!   answers questions. A client (the screen, `lab`, `run`) sends commands or watches the world.
+//! * The **machine protocol** runs between machines over TCP. Every frame is an [`Envelope`] with a
+//!   sender, a recipient and a name that the link switch can display. The switch does not interpret
+//!   the body.
 
 use std::io::{self, Read, Write};
 use std::net::SocketAddr;
@@ -21,88 +24,96 @@ use super::{Command, Event, EventId, Name, World};
 /// A frame larger than this (16 MiB) is refused.
 pub const MAX_FRAME: usize = 16 << 20;
 
-/// In the environment of what a world that was closed begins again: what does not run was dead before, and stays so.
+/// Set in the environment of processes that are restarted when a saved world reopens. It means that
+/// processes which were dead when the world closed must stay dead.
 pub const AS_IT_WAS: &str = "TERRARIUM_AS_IT_WAS";
 
-/// The keeper's socket as it is seen inside the world.
+/// The path of the keeper's socket inside the world.
 pub const SOCKET: &str = "/run/terrarium/keeper.sock";
 
-/// The keeper's socket: `$TERRARIUM_KEEPER`, else [`SOCKET`].
+/// Returns the path of the keeper's socket: `$TERRARIUM_KEEPER`, or else [`SOCKET`].
 pub fn socket_path() -> PathBuf {
     std::env::var_os("TERRARIUM_KEEPER").map_or_else(|| SOCKET.into(), PathBuf::from)
 }
 
-/// What a role or a client says to the keeper.
+/// A message from a role or a client to the keeper.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum ToKeeper {
-    /// A role introduces itself. First frame of a role's connection; its process id is read from the socket.
+    /// The first frame of a role's connection. The keeper reads the role's PID from the socket.
     Hello {
         /// Its name in the world: `n1`, `server1:/data/brick1/gv0`, `mount:/mnt/gv0`.
         name: Name,
         role: String,
         machine: Name,
-        /// Where it takes machine-wire connections, if it does.
+        /// The address at which it accepts connections from other machines, if any.
         listen: Option<SocketAddr>,
         recipe: Recipe,
     },
-    /// Something happened. What a client reports gets its id from the keeper.
+    /// Reports an event. The keeper assigns the id of an event that a client reports.
     Event(Box<Event>),
     Answer {
         id: u64,
         #[serde(with = "as_text")]
         result: Result<Value, String>,
     },
-    /// A client wants a command carried out; one [`FromKeeper::Reply`] follows.
+    /// Requests a command. One [`FromKeeper::Reply`] follows.
     Do {
-        /// Chosen by the client; comes back in the reply.
+        /// Chosen by the client and repeated in the reply.
         id: u64,
         command: Command,
-        /// Who asks: `screen`, `lab`, `check`, `run`.
+        /// The requester: `screen`, `lab`, `check` or `run`.
         by: String,
     },
-    /// A client wants the world: one [`FromKeeper::Snapshot`], then every event.
+    /// Subscribes to the world: one [`FromKeeper::Snapshot`] follows, then every event.
     Watch {
-        /// Begin with the world as it was after this event, if the journal still has it; else as it is now.
+        /// Start from the state after this event if the journal still has it, otherwise from the
+        /// current state.
         since: Option<u64>,
     },
+    /// Selects the language of the errors for this client's later commands. The default is English.
+    Language(crate::i18n::Lang),
 }
 
-/// What the keeper says.
+/// A message from the keeper.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum FromKeeper {
-    /// A question to a role. It must answer, in any order.
+    /// A question to a role. The role must answer every question, in any order.
     Ask { id: u64, ask: Ask },
     /// The outcome of a command.
     Reply {
         /// The id of the `Do`.
         id: u64,
-        /// What it gave, or why it failed, in one line that says what to try.
+        /// The result, or a one-line error that says what to try.
         #[serde(with = "as_text")]
         result: Result<Value, String>,
     },
-    /// The world as it is, to a watcher.
+    /// The current state, sent to a watcher.
     Snapshot(Box<World>),
-    /// The next event, to a watcher.
+    /// The next event, sent to a watcher.
     Event(std::sync::Arc<Event>),
 }
 
 /// A question or instruction to a role.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Ask {
-    /// Run the clock at this speed (1 = the paper's time). Answer: null.
+    /// Runs the clock at this speed (1 is the timing of the Raft paper). The answer is null.
     Speed(f64),
-    /// Stop (`true`) or go on with (`false`) the clock. Answer: null.
+    /// Stops (`true`) or restarts (`false`) the clock. The answer is null.
     Freeze(bool),
-    /// While frozen: let one tick of the clock pass, for this command. Answer: null.
+    /// While frozen, advances the clock by one tick on behalf of this command. The answer is null.
     Tick(Option<EventId>),
-    /// While frozen: let the clock tick until its timer runs out, for this command. Answer: null.
+    /// While frozen, advances the clock until the timer expires, on behalf of this command. The
+    /// answer is null.
     Timer(Option<EventId>),
-    /// Reach `to` (`*`: everybody) by this address from now on, without losing what is under way; `None`: directly.
-    /// Answer: null, once nothing more goes the old way.
+    /// Routes messages for `to` (`*` for all peers) through this address, or directly if it is
+    /// `None`, without losing messages in flight. The answer is null, sent once the old route is
+    /// drained.
     Route { to: Name, via: Option<SocketAddr> },
-    /// Report each message and each step (`true`), or state changes alone (`false`). Answer: null.
+    /// Reports every message and step (`true`), or only state changes (`false`). The answer is
+    /// null.
     Detail(bool),
-    /// Anything that a role of one kind understands, in words: `["log"]`, `["union"]`, `["heal"]`.
+    /// A request that only one kind of role understands, such as `["log"]`, `["union"]` or
+    /// `["heal"]`.
     Words(Vec<String>),
 }
 
@@ -117,14 +128,14 @@ pub struct Envelope {
     pub cause: Option<EventId>,
     /// The message's name in its protocol: `AppendEntries`.
     pub kind: String,
-    /// Its telling arguments, short; may be empty at full speed.
+    /// A short summary of its main arguments. May be empty at full speed.
     pub note: String,
     /// The message itself, in its protocol's own encoding.
     pub body: Bytes,
 }
 
-/// The first frame on a machine-wire connection that goes through the switch: whom to connect to. A connection
-/// that goes directly begins with it too, so that a machine always knows who called.
+/// The first frame on a connection between machines. It tells the switch where to connect. Direct
+/// connections start with it too, so a machine always knows its caller.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Dial {
     pub from: Name,
@@ -142,7 +153,7 @@ pub fn decode<T: DeserializeOwned>(payload: &[u8]) -> io::Result<T> {
     postcard::from_bytes(payload).map_err(|e| io::Error::new(io::ErrorKind::InvalidData, wrong(e)))
 }
 
-/// JSON describes itself, which the wire's encoding does not: it travels as text.
+/// Sends JSON values as text, because postcard cannot encode self-describing values.
 mod as_text {
     use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
     use serde_json::Value;
@@ -173,10 +184,8 @@ pub fn write_frame<T: Serialize>(stream: &mut impl Write, value: &T) -> io::Resu
     stream.write_all(&frame)
 }
 
-/// Reads one frame from a blocking stream.
-///
-/// # Errors
-/// As the stream's; `UnexpectedEof` at its end; `InvalidData` if the frame is too large or not a `T`.
+/// Returns the stream's errors, `UnexpectedEof` at the end of the stream, and `InvalidData` if the
+/// frame is too large or is not a `T`.
 pub fn read_frame<T: DeserializeOwned>(stream: &mut impl Read) -> io::Result<T> {
     let mut head = [0; 4];
     stream.read_exact(&mut head)?;
@@ -192,7 +201,7 @@ pub fn read_frame<T: DeserializeOwned>(stream: &mut impl Read) -> io::Result<T> 
     decode(&payload)
 }
 
-/// The codec of both wires for tokio streams.
+/// Returns the codec that both protocols use on tokio streams.
 pub fn codec() -> tokio_util::codec::LengthDelimitedCodec {
     tokio_util::codec::LengthDelimitedCodec::builder().max_frame_length(MAX_FRAME).new_codec()
 }

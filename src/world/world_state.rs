@@ -1,4 +1,4 @@
-//! The picture itself, and its fold.
+//! The state of a world, computed from its events.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
@@ -13,58 +13,61 @@ use crate::container::ContainerEvent;
 use crate::volume::VolumeEvent;
 use crate::volume::definition::{Brick, Status};
 
-/// How many of the last events the picture holds.
+/// The number of recent events that the state keeps.
 pub const RECENT: usize = 1000;
-/// Within how long an end is noticed by all, in microseconds.
+/// The time within which every process notices that another has exited, in microseconds.
 const NOTICED: u64 = 1_000_000;
-/// How long a world may take to end, one process after the other, in microseconds.
+/// The time that a closing world may take to end its processes one by one, in microseconds.
 const ENDING: u64 = 300_000;
-/// How long a message takes on a clear link at this speed, in microseconds of wall time: in slow motion long enough to be seen,
-/// and to each machine another time, so that answers come one by one.
+/// Returns the latency of a fault-free link at this speed, in microseconds of wall time. In slow
+/// motion it is long enough to see, and it differs between machines so that replies arrive one at a
+/// time.
 pub fn flight(speed: f64, from: &str, to: &str) -> u64 {
     let far = from.bytes().chain(to.bytes()).map(u64::from).sum::<u64>() % 5;
     if speed < 1.0 { ((6_000 + 2_000 * far) as f64 / speed.max(1e-6)) as u64 } else { 0 }
 }
 
-/// Everything that is known of a world at one moment. A pure fold over its events: two worlds that saw the same
-/// events are equal.
+/// Everything that is known about a world at one moment. It is a pure function of the events: two
+/// worlds that have applied the same events are equal.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct World {
     pub name: String,
-    /// The seed of everything random in it.
+    /// The seed of all its randomness.
     pub seed: u64,
-    /// `seq` of the last event folded in.
+    /// The `seq` of the last applied event.
     pub seq: u64,
     /// Wall time of the last event, microseconds since the epoch.
     pub at: u64,
     /// Wall time at which it was opened.
     pub began: u64,
-    /// Speed of the clocks; 1 is the paper's time.
+    /// The speed of the clocks; 1 is the timing of the Raft paper.
     pub speed: f64,
-    /// Whether clocks and links stand still.
+    /// True if clocks and links are stopped.
     pub frozen: bool,
-    /// Every process that ever ran here and is of note, by name.
+    /// Every named process that has run in this world.
     pub processes: BTreeMap<Name, Process>,
-    /// Where the lab's shell stood last.
+    /// The last working directory of the lab's shell.
     pub folder: String,
-    /// What ran when the world was closed last and does not since: name → why, in one line.
+    /// The processes that could not be restarted when the world last reopened, each with the
+    /// reason.
     pub lost: BTreeMap<Name, String>,
-    /// What there was when the world was closed, until it is back.
+    /// The processes and containers at the time of closing. It is set until they are restored.
     pub left: Option<Left>,
-    /// Links with a rule of their own, and the messages on their way.
+    /// The link rules and the messages in flight.
     pub links: Links,
     /// The last line that each process wrote to standard error.
     #[serde(rename = "last_output")]
     pub output: BTreeMap<Name, String>,
-    /// The last events in the order in which they happened, newest last; outputs and the steps of requests are left out.
+    /// The most recent events in time order, newest last, without process output and request
+    /// traces.
     pub recent: VecDeque<Event>,
     pub raft: raft::Picture,
     pub union: union::Picture,
     /// The replicated volumes.
     pub volume: volume::Picture,
     pub container: container::Picture,
-    /// What storage was like, oldest first.
+    /// The history of the storage timeline, oldest first.
     pub storage: Vec<StorageEra>,
 }
 
@@ -72,38 +75,38 @@ pub struct World {
 pub struct Process {
     pub role: String,
     pub machine: Name,
-    /// Its process id inside the world; of the last run if it ended.
+    /// Its PID inside the world, or its last PID if it has exited.
     pub pid: i32,
     pub state: State,
     pub starts: u32,
     /// `seq` of its last start.
     #[serde(default)]
     pub since: u64,
-    /// How it is begun anew, if it said so.
+    /// How to restart it, if it reported that.
     #[serde(default)]
     pub recipe: Option<Recipe>,
 }
 
-/// The processes and containers of a world as they were left.
+/// The processes and containers of a world at the time it was closed.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Left {
     pub processes: BTreeMap<Name, Process>,
     pub containers: BTreeMap<Name, container::Container>,
 }
 
-/// Whether a process runs.
+/// The run state of a process.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
     Running,
     /// It is stopped by SIGSTOP.
     Paused,
-    /// It ended; how, in words.
+    /// It has exited. The text says how.
     Ended(String),
 }
 
 impl Process {
-    /// Whether the process exists, paused or not.
+    /// Returns true if the process exists, even if it is paused.
     pub fn is_alive(&self) -> bool {
         !matches!(self.state, State::Ended(_))
     }
@@ -112,22 +115,22 @@ impl Process {
 /// The links between machines.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Links {
-    /// Rules that are not clear, as (from, to, rule).
+    /// The links that have a fault, as (from, to, rule).
     pub rules: Vec<(Name, Name, LinkRule)>,
-    /// Messages on their way, oldest first.
+    /// The messages in flight, oldest first.
     pub flying: Vec<Flying>,
-    /// How many there were since the world was opened; of storage, how much was done.
+    /// Activity over time since the world was opened: messages, or storage operations.
     #[serde(default)]
     pub tally: Tally,
 }
 
-/// How many things happened when: a few hundred equal stretches of time, which grow as the whole does.
+/// A histogram of activity over time. Its buckets widen as time passes, so their number is bounded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
-    /// When the first stretch begins, wall time in microseconds.
+    /// The start of the first bucket, in microseconds since the epoch.
     pub from: u64,
     pub long: u64,
-    /// How many things happened in each.
+    /// The count of each bucket.
     pub counts: Vec<u32>,
 }
 
@@ -138,14 +141,14 @@ impl Default for Tally {
 }
 
 impl Tally {
-    /// How many stretches there are at most.
+    /// The maximum number of buckets.
     const MOST: u64 = 512;
 
     fn add(&mut self, at: u64) {
         if self.counts.is_empty() {
             self.from = at;
         }
-        // Whoever wrote a picture may have written anything.
+        // The state may come from a moment file, so its values cannot be trusted.
         self.long = self.long.max(1);
         while at.saturating_sub(self.from) / self.long >= Self::MOST {
             self.counts = self
@@ -160,7 +163,7 @@ impl Tally {
         self.counts[i] = self.counts[i].saturating_add(1);
     }
 
-    /// How many there were in the busiest stretch of this time.
+    /// Returns the highest count among the buckets in this time range.
     pub fn most(&self, time: Range<u64>) -> u32 {
         let index =
             |at: u64| usize::try_from(at.saturating_sub(self.from) / self.long.max(1)).unwrap_or(0);
@@ -174,13 +177,13 @@ impl Tally {
     }
 }
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flying {
     pub message: Message,
     /// Wall time at which it was sent, microseconds since the epoch.
     pub since: u64,
-    /// Whether it waits to be delivered by hand.
+    /// True if it is waiting for manual delivery.
     pub held: bool,
 }
 
@@ -193,7 +196,8 @@ impl Links {
             .unwrap_or_default()
     }
 
-    /// Forgets what `who` has under way: nobody will tell that it arrived.
+    /// Forgets the messages that `who` has in flight, because no delivery will be reported for
+    /// them.
     fn lose(&mut self, who: &str) {
         self.flying.retain(|flying| flying.held || flying.message.from != who);
     }
@@ -220,23 +224,23 @@ impl Links {
 }
 
 impl World {
-    /// Whether a Raft node runs: it exists, and is not paused.
+    /// Returns true if the Raft node exists and is not paused.
     pub fn runs(&self, node: &str) -> bool {
         let paused = self.processes.get(node).is_some_and(|process| process.state == State::Paused);
         !paused && self.raft.nodes.get(node).is_some_and(|node| node.alive)
     }
 
-    /// Whether a message can be brought to whom it is for: to the dead nothing can.
+    /// Returns true if the message's recipient is alive.
     pub fn may_arrive(&self, message: &Message) -> bool {
         self.raft.nodes.get(&message.to).is_none_or(|node| node.alive)
     }
 
-    /// Whether a process runs, and is not paused.
+    /// Returns true if the process is running and not paused.
     pub fn is_up(&self, process: &str) -> bool {
         self.processes.get(process).is_some_and(|process| process.state == State::Running)
     }
 
-    /// Whether one sees the same in both, but for what is on its way.
+    /// Returns true if both states would be drawn the same, apart from messages in flight.
     pub fn looks_like(&self, other: &Self) -> bool {
         (&self.union, &self.volume, &self.container)
             == (&other.union, &other.volume, &other.container)
@@ -244,15 +248,15 @@ impl World {
             && self.raft.glance() == other.raft.glance()
     }
 
-    /// Folds one event into the picture.
+    /// Applies one event.
     pub fn apply(&mut self, event: &Event) {
         let Event { who, at, what, .. } = event;
         self.seq = event.seq.max(self.seq);
-        // When it was closed nobody saw: soon after what was seen last.
+        // The time of closing is unknown, so assume that it was just after the last event.
         if *what != What::Closed {
             self.at = (*at).max(self.at);
         }
-        // Storage sends no messages that one sees.
+        // Storage messages are not traced, so count storage events as activity instead.
         if matches!(what, What::Union(_) | What::Volume(_) | What::Container(_)) {
             self.links.tally.add(*at);
         }
@@ -282,7 +286,7 @@ impl World {
                 return;
             }
             What::Link(link) => self.links.apply(*at, link),
-            // What is lost may have been the arrival of its messages.
+            // The dropped events may have included the delivery of its messages.
             What::Lost { .. } => self.links.lose(who),
             What::Raft(happening) => self.raft.apply(who, *at, happening),
             What::Union(happening) => self.union.apply(who, *at, happening),
@@ -293,7 +297,7 @@ impl World {
                 }
             }
             What::Container(happening) => {
-                // Who reboots is the same process, with new mounts.
+                // A rebooted container keeps its process but has new mounts.
                 let starts =
                     matches!(happening, ContainerEvent::State { state, .. } if state == "RUNNING");
                 self.processes
@@ -313,7 +317,7 @@ impl World {
         in_time(&mut self.recent, event, RECENT, |event| event.at);
     }
 
-    /// What storage is like after an event that may have changed it.
+    /// Extends the storage timeline after an event that may have changed storage.
     fn note_storage(&mut self, what: &What) {
         let (of, behind) = match (self.volume.latest(), what) {
             (
@@ -371,7 +375,7 @@ impl World {
         }
     }
 
-    /// Whether the picture says this already.
+    /// Returns true if the state already has these disk contents.
     pub fn has(&self, contents: &DiskContents) -> bool {
         match contents {
             DiskContents::Brick { brick, files } => self.volume.files.get(brick) == Some(files),
@@ -388,8 +392,8 @@ impl World {
         }
     }
 
-    /// When an event happened. Who was connected to a process may notice its end a moment before the keeper does: the end was
-    /// first all the same.
+    /// Returns the time at which to order an event. A peer can notice that a process has exited
+    /// slightly before the keeper does, but the exit must still come first.
     fn noticed(&self, event: &Event) -> u64 {
         let now = self
             .recent
@@ -410,19 +414,20 @@ impl World {
         })
     }
 
-    /// Whether heartbeats and timers come too fast to be followed one by one.
+    /// Returns true if heartbeats and timers are too fast to follow individually.
     pub fn is_fast(&self) -> bool {
         self.speed > 0.15 && !self.frozen
     }
 
-    /// How long a message takes from one machine to another, in microseconds of wall time.
+    /// Returns the latency from one machine to another, in microseconds of wall time.
     pub fn flight_us(&self, from: &str, to: &str) -> u64 {
         flight(self.speed, from, to) + self.links.rule(from, to).delay_ms * 1000
     }
 
-    /// Everything that ran is gone, and what lives in memory alone with it. Logs, definitions and link rules stay.
+    /// Discards all processes and volatile state. Logs, volume definitions and link rules are kept.
     fn closed(&mut self) {
-        // Closed once more while it was being opened, it is as it was left before.
+        // If the world closed again while it was reopening, keep the state from the earlier
+        // closing.
         self.left = self.left.take().or_else(|| Some(self.as_left()));
         for (name, process) in self.processes.iter_mut().filter(|(_, process)| process.is_alive()) {
             process.state = State::Ended("the world was closed".into());
@@ -434,7 +439,8 @@ impl World {
         self.container.closed();
     }
 
-    /// What there is. Who ended of itself in the last moment ended with the world, unless `kill` was typed; a container says when it stops.
+    /// Returns the state to restore. A process that exited just before closing is assumed to have
+    /// ended with the world, unless the user typed `kill`. Containers report their own stop.
     fn as_left(&self) -> Left {
         let mut processes = self.processes.clone();
         let last = self.recent.back().map_or(0, |event| event.at);
@@ -449,7 +455,7 @@ impl World {
                 .filter(|process| of_itself && !process.is_alive() && process.role != "container");
             ended.into_iter().for_each(|process| process.state = State::Running);
         }
-        // A mount whose process was killed is there, and dead.
+        // A mount whose process was killed still exists, but is disconnected.
         let is_there = |name: &str| {
             self.volume.mounts.iter().any(|(at, _)| name.strip_prefix("mount:") == Some(at))
         };
@@ -459,7 +465,7 @@ impl World {
         Left { processes, containers: self.container.containers.clone() }
     }
 
-    /// Whether every volume manager that runs is connected to every other that it knows and that runs.
+    /// Returns true if every running glusterd is connected to all of its running peers.
     pub fn is_acquainted(&self) -> bool {
         let runs = |name: &str| self.processes.get(name).is_some_and(Process::is_alive);
         let managers = self
@@ -490,7 +496,7 @@ impl World {
         }
         if matches!(happening, Ended { .. }) {
             self.raft.ended(who, self.at);
-            // At full speed a node tells of its messages itself, and did not come to it.
+            // At full speed a node reports its own messages, and it exited before it could.
             if self.is_fast() {
                 self.links.lose(who);
             }
@@ -504,9 +510,9 @@ mod tests {
     use crate::volume::VolumeEvent;
     use crate::world::event::Process;
 
-    /// A brick ended, and its mount noticed it sooner than the keeper: whoever is heard first, the end stands first.
+    /// A mount can report a brick's exit before the keeper does. The exit is ordered first anyway.
     #[test]
-    fn an_end_stands_before_what_came_of_it() {
+    fn an_exit_is_ordered_before_its_effects() {
         let event = |who: &str, at, what| Event {
             seq: 0,
             id: String::new(),
@@ -536,10 +542,11 @@ mod tests {
         }
     }
 
-    /// What ran when a world was closed is to come back until it has: also if the world is closed while it is being opened, or if its
-    /// processes ended one after the other. Who ended earlier, or for a command, stays so; of mounts those that are there are known.
+    /// Processes that were running at closing are remembered until they are restored, even if the
+    /// world closes again while reopening or its processes exit one by one. Processes that exited
+    /// earlier, or were killed by a command, stay dead. Existing mounts are remembered.
     #[test]
-    fn what_ran_is_known_until_it_is_back() {
+    fn running_processes_are_remembered_until_restored() {
         let mut world = World::default();
         let mut tell = |who: &str, at, cause: Option<&str>, what| {
             let (who, cause) = (who.into(), cause.map(Into::into));
@@ -597,7 +604,7 @@ mod tests {
         );
     }
 
-    /// A tally of a long time keeps its size, loses nothing, and still tells when most happened.
+    /// A long-running tally keeps its size, loses no count, and still shows its busiest period.
     #[test]
     fn a_tally_grows_coarser() {
         let mut tally = Tally::default();

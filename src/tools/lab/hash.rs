@@ -1,5 +1,5 @@
-//! `lab hash NAME [DIR]`: the elastic hash of a name, and in a directory of a mounted volume the ranges of hashes that its
-//! bricks hold: which of them gets the name, and why.
+//! `lab hash NAME [DIR]`: prints the elastic hash of a file name. Given a directory on a mounted
+//! volume, it also shows the hash range of each subvolume and marks the one that gets the name.
 
 use std::ffi::OsString;
 
@@ -7,28 +7,27 @@ use crate::tools::output::told;
 use crate::tools::system::getfattr;
 use crate::volume::hash;
 
-/// How many columns stand for all 2³² hashes.
+/// The width of the bar that represents all 2³² hashes.
 const WIDE: u64 = 32;
 
-/// What is to be said of a name, and of the directory that it would stand in.
+/// Returns the output for a name and, optionally, the directory that would contain it.
 pub fn of(name: &str, dir: Option<&str>) -> Result<String, String> {
     if name.is_empty() || name.contains('/') {
-        return Err(format!(
-            "‘{name}’ is no name of a file: the hash is taken of the last part of a path alone"
-        ));
+        return Err(told("error-file-name", &[("name", name)]));
     }
     let hash = hash::of_name(name.as_bytes());
     let munged = String::from_utf8_lossy(hash::munged(name.as_bytes())).into_owned();
     let note = if munged == name { String::new() } else { format!("   (hashed as `{munged}`)") };
     let mut text = format!("{name}  0x{hash:08x}{note}\n");
     let Some(dir) = dir else { return Ok(text) };
-    // Its other name, `trusted.glusterfs.pathinfo`, the kernel hides from ordinary users.
+    // The kernel hides the attribute's other name, `trusted.glusterfs.pathinfo`, from ordinary
+    // users.
     let pathinfo = getfattr::value(&OsString::from(dir), b"glusterfs.pathinfo")
-        .map_err(|_| format!("{dir} is no directory of a mounted volume"))?;
+        .map_err(|_| told("error-not-on-volume", &[("dir", dir)]))?;
     let ranges = ranges(&String::from_utf8_lossy(&pathinfo));
     let Some(ranges) = ranges else {
         if !std::path::Path::new(dir).is_dir() {
-            return Err(format!("{dir} is no directory: the ranges of hashes are a directory's"));
+            return Err(told("error-not-a-directory", &[("dir", dir)]));
         }
         return Ok(text + &told("hash-all", &[]) + "\n");
     };
@@ -39,7 +38,7 @@ pub fn of(name: &str, dir: Option<&str>) -> Result<String, String> {
     Ok(text)
 }
 
-/// What one subvolume holds of a directory. 0–0 is nothing.
+/// One subvolume's hash range in a directory. 0–0 is the empty range.
 #[derive(Debug, PartialEq, Eq)]
 struct Range {
     subvolume: String,
@@ -48,7 +47,7 @@ struct Range {
 }
 
 impl Range {
-    /// One line: the range in figures, and its place among all hashes; `*` marks the name's.
+    /// Formats the range as numbers and as a bar, in which `*` marks the name's hash.
     fn drawn(&self, hash: u32, width: usize) -> String {
         let place = |hash: u32| (u64::from(hash) * WIDE) >> 32;
         let empty = self.start == 0 && self.stop == 0;
@@ -65,8 +64,8 @@ impl Range {
     }
 }
 
-/// The ranges out of `glusterfs.pathinfo` of a directory: `… (gv0-dht-layout (gv0-client-0 0 1431655763) …)`, in the
-/// order of the hashes; `None` if it is of no directory.
+/// Parses the ranges, in hash order, from a directory's `glusterfs.pathinfo`: `… (gv0-dht-layout
+/// (gv0-client-0 0 1431655763) …)`. Returns `None` if there is no layout.
 fn ranges(pathinfo: &str) -> Option<Vec<Range>> {
     let (_, layout) = pathinfo.split_once("-dht-layout ")?;
     let one = |part: &str| {
@@ -88,7 +87,6 @@ fn ranges(pathinfo: &str) -> Option<Vec<Range>> {
 mod tests {
     use super::*;
 
-    /// The ranges that a mount tells are read, and the one that holds the hash is marked.
     #[test]
     fn the_range_that_holds_the_hash_is_marked() {
         let pathinfo = "((<DISTRIBUTE:gv0-dht> <POSIX(/b):server1:/b/>) (gv0-dht-layout (gv0-client-0 2147483647 4294967295) (gv0-client-1 0 2147483646)))";
@@ -108,9 +106,8 @@ mod tests {
         assert_eq!(super::ranges("(<DISTRIBUTE:gv0-dht> <POSIX(/b):server1:/b/f>)"), None);
     }
 
-    /// A path is refused with words; a temporary name says what of it is hashed.
     #[test]
-    fn a_name_is_no_path() {
+    fn paths_are_refused_and_temporary_names_are_explained() {
         assert!(of("a/b", None).is_err());
         assert_eq!(of("hello", None).unwrap(), "hello  0xa7923147\n");
         assert_eq!(

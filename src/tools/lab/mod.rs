@@ -1,30 +1,34 @@
-//! `lab`, inside a world: everything that may be done to it, in words. Outside, `terrarium lab` is the course's tool.
+//! The `lab` command, which controls a world from inside. (`terrarium lab` is the separate tool for
+//! lab authors.)
 //!
-//! Its verbs are the table [`VERBS`]: help, mistakes and what is meant by a misspelt word come from there. What each is for stands in
-//! `assets/locales` as `lab-…`; a verb that only this program itself needs has no text.
+//! The help, the usage errors and the spelling suggestions all come from the table [`VERBS`]. Each
+//! verb's description is the message `lab-VERB`. Internal verbs have no description and are left
+//! out of the help.
 
 mod hash;
+mod on;
 mod status;
+mod union;
 pub mod waiting;
 
 use std::ffi::OsString;
-use std::os::unix::process::CommandExt;
-use std::process::{self, ExitCode};
+use std::process::ExitCode;
 
 use serde_json::Value;
 
-use crate::sandbox::{enter::prompt, machines, server, shims};
+use crate::sandbox::{machines, shims};
 use crate::tools::output::{say, texts, told};
 use crate::world::command::{Command, VERBS};
 use crate::world::{client::Client, wire};
+pub use on::run_as;
 
 /// The commands of this module, by the name that each has on a world's `PATH`.
 pub(super) const TOOLS: &[(&str, super::Verb)] = &[("lab", main)];
 
-/// What is to be said; or the exit code, and why it failed.
+/// The output, or the exit code and the error message.
 type Outcome = Result<String, (u8, String)>;
 
-/// The verb.
+/// Runs `lab`.
 pub fn main(args: &[OsString]) -> ExitCode {
     let mut words: Vec<&str> = args.iter().filter_map(|arg| arg.to_str()).collect();
     if let ([_, word, before], Some(_)) = (&words[..], std::env::var_os("COMP_LINE")) {
@@ -41,9 +45,10 @@ pub fn main(args: &[OsString]) -> ExitCode {
             Ok(help_of(verb))
         }
         ["help", verb] => command(&[verb], json),
-        ["on", server, _, ..] => on(server, &args[2..]),
-        ["union"] => union(None),
-        ["union", mountpoint] => union(Some(mountpoint)),
+        ["on", server, _, ..] => on::on(server, &args[2..]),
+        ["union"] => union::list(None, json),
+        ["union", "check", branch] => union::check(branch),
+        ["union", mountpoint] => union::list(Some(mountpoint), json),
         ["hash", name] => hash::of(name, None).map_err(|why| (1, why)),
         ["hash", name, dir] => hash::of(name, Some(dir)).map_err(|why| (1, why)),
         _ => command(&words, json),
@@ -54,13 +59,14 @@ pub fn main(args: &[OsString]) -> ExitCode {
             ExitCode::SUCCESS
         }
         Err((code, why)) => {
-            eprintln!("lab: {}", texts().of_english(&why));
+            eprintln!("lab: {why}");
             ExitCode::from(code)
         }
     }
 }
 
-/// What bash is told after `complete -C lab lab`: how `word` may go on, behind the word `before`.
+/// Returns the completions of `word`, which follows the word `before`, for bash's `complete -C lab
+/// lab`.
 fn completions(word: &str, before: &str) -> String {
     let status = || connect().ok()?.run("lab", Command::Status).ok();
     let names: Vec<String> = if ["lab", "help"].contains(&before) {
@@ -108,7 +114,10 @@ fn help_of(verb: &str) -> String {
 }
 
 fn connect() -> Result<Client, (u8, String)> {
-    Client::connect(&wire::socket_path()).map_err(|_| (3, told("lab-no-world", &[])))
+    let client =
+        Client::connect(&wire::socket_path()).map_err(|_| (3, told("lab-no-world", &[])))?;
+    client.set_language(texts().lang());
+    Ok(client)
 }
 
 fn command(words: &[&str], json: bool) -> Outcome {
@@ -122,15 +131,16 @@ fn command(words: &[&str], json: bool) -> Outcome {
         .map_err(|why| (1, why))
 }
 
-/// An answer as a person reads it.
+/// Formats a command's result for a reader.
 fn plain(command: &Command, value: &Value) -> String {
     let about = |id: &str| told(id, &[("message", &status::message(value))]) + "\n";
     match (command, value) {
         (_, Value::Null) => String::new(),
         (Command::Status, status) => status::plain(status),
         (Command::Log(_), log) => status::log(log),
-        (Command::Deliver(_) | Command::Step(..), Value::Object(_)) => about("message-let-go"),
+        (Command::Deliver(_) | Command::Step(..), Value::Object(_)) => about("message-delivered"),
         (Command::Drop(_), Value::Object(_)) => about("message-dropped"),
+        (Command::Dup(_), Value::Object(_)) => about("message-duplicated"),
         (Command::Kill(_), Value::Array(all)) => {
             let all: Vec<String> = all.iter().map(status::word).collect();
             told("lab-ended", &[("all", &all.join(" "))]) + "\n"
@@ -140,85 +150,7 @@ fn plain(command: &Command, value: &Value) -> String {
     }
 }
 
-/// `lab union [MOUNTPOINT]`: the live unions with their branches, topmost first.
-fn union(mountpoint: Option<&str>) -> Outcome {
-    let client = connect()?;
-    let ask = |mount: String| client.run("lab", Command::Ask(mount, vec!["union".into()]));
-    let whole = |at: &str| {
-        std::fs::canonicalize(at).map_or_else(|_| at.into(), |path| path.display().to_string())
-    };
-    let name = |at: &str| format!("mount:{}", whole(at.trim_start_matches("mount:")));
-    let mounts = mountpoint.map_or_else(|| unions(&client), |at| Ok(vec![name(at)]));
-    let told = mounts.and_then(|mounts| mounts.into_iter().map(ask).collect::<Result<Vec<_>, _>>());
-    let line = |union: &Value| {
-        let branches = union["branches"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .map(|branch| format!("  {}\n", status::word(branch)));
-        format!("{}  {}", status::word(&union["at"]), status::word(&union["options"]))
-            .trim_end()
-            .to_owned()
-            + "\n"
-            + &branches.collect::<String>()
-    };
-    told.map(|unions| unions.iter().map(line).collect()).map_err(|why| (1, why))
-}
-
-/// The names of the union mounts that live.
-fn unions(client: &Client) -> Result<Vec<String>, String> {
-    let status = client.run("lab", Command::Status)?;
-    let mounts = status["processes"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .filter(|process| process["role"] == "mount");
-    let alive = mounts.filter(|process| !process["pid"].is_null());
-    Ok(alive.filter_map(|process| process["name"].as_str().map(str::to_string)).collect())
-}
-
-/// `lab on SERVER COMMAND…`: a command on another server of the world. Goes on as `terrarium act-as HOLDER COMMAND…`: only a process
-/// of one thread may change its mount namespace, and the keeper's client has a thread.
-fn on(name: &str, command: &[OsString]) -> Outcome {
-    // The servers have one table of processes.
-    if command
-        .iter()
-        .any(|word| ["pkill", "killall"].iter().any(|all| word.to_string_lossy().contains(all)))
-    {
-        return Err((1, told("lab-kills-all", &[("server", name)])));
-    }
-    let holder = connect()?.run("lab", Command::Server(name.into())).map_err(|why| (1, why))?;
-    let exe = format!("{}/terrarium", shims::BIN);
-    let error =
-        process::Command::new(exe).args(["act-as", &holder.to_string()]).args(command).exec();
-    Err((125, error.to_string()))
-}
-
-/// `act-as HOLDER COMMAND…`: the command, or a shell, in the namespaces of the process HOLDER.
-pub fn run_as(args: &[OsString]) -> ExitCode {
-    let Some((holder, command)) = args.split_first() else { return ExitCode::from(2) };
-    let Some(holder) = holder.to_str().and_then(|pid| pid.parse().ok()) else {
-        return ExitCode::from(2);
-    };
-    if let Err(reason) = server::act_as(holder) {
-        eprintln!("lab: {reason}");
-        return ExitCode::from(125);
-    }
-    let shell = std::env::var_os("SHELL").unwrap_or_else(|| "/bin/sh".into());
-    let (program, args) = command.split_first().unwrap_or((&shell, &[]));
-    let machine = nix::unistd::gethostname().unwrap_or_default();
-    // Its start files would take our prompt away.
-    let bare = (args.is_empty() && program.to_string_lossy().ends_with("bash")).then_some("--norc");
-    let error = process::Command::new(program)
-        .args(bare)
-        .args(args)
-        .env("PS1", prompt(&machine.to_string_lossy()))
-        .exec();
-    eprintln!("lab: ‘{}’: {error}", program.display());
-    ExitCode::from(if error.kind() == std::io::ErrorKind::NotFound { 127 } else { 126 })
-}
-
-/// Whether this process runs inside a world.
+/// Returns true if this process is running inside a world.
 pub fn is_inside() -> bool {
     std::path::Path::new(shims::BIN).is_dir() && machines::address(machines::HOME_MACHINE).is_some()
 }

@@ -1,6 +1,7 @@
-//! What `lab status` and `lab log` say to a person.
+//! The human-readable output of `lab status` and `lab log`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::IsTerminal;
 
 use serde_json::Value;
 
@@ -9,25 +10,39 @@ use crate::tools::table::table;
 use crate::tui::panes::events::{ended, rule};
 use crate::tui::width::clip;
 
-/// So many waiting messages are listed.
+/// The maximum number of held messages that are listed.
 const MESSAGES: usize = 5;
-/// Each on one line of a terminal.
+/// The width to which each held message is clipped.
 const WIDE: usize = 79;
 
-/// The answer of `lab status`.
+/// Formats the result of `lab status` for the terminal, if there is one.
 pub fn plain(status: &Value) -> String {
+    let size = std::io::stdout().is_terminal().then(crossterm::terminal::size);
+    fitted(status, size.and_then(Result::ok).map(|(_, rows)| rows.into()))
+}
+
+/// Uses tables if they fit in `height` rows together with the next prompt. Otherwise their headers
+/// would scroll away, so each row labels its own values and the summary line comes last.
+fn fitted(status: &Value, height: Option<usize>) -> String {
     let [world, seed, speed] = ["world", "seed", "speed"].map(|field| word(&status[field]));
-    let mut text = told("status-world", &[("world", &world), ("seed", &seed), ("speed", &speed)]);
+    let mut summary =
+        told("status-world", &[("world", &world), ("seed", &seed), ("speed", &speed)]);
     if status["frozen"] == true {
-        text += &told("status-frozen", &[]);
+        summary += &told("status-frozen", &[]);
     }
-    text += "\n";
-    let all = list(status, "processes").filter(|p| p["role"] != "node" && p["role"] != "container");
-    text += &rows(&["PROCESS", "ROLE", "PID", "STATE"], all.map(process));
-    text += &rows(
-        &["CONTAINER", "STATE", "PID", "ROOT", "LAYERS AND MOUNTS"],
-        list(status, "containers").map(container),
-    );
+    let tables = format!("{summary}\n{}", details(status, rows));
+    if height.is_none_or(|height| height == 0 || tables.lines().count() < height) {
+        return tables;
+    }
+    format!("{}{summary}\n", details(status, labelled_rows))
+}
+
+fn details(status: &Value, format: fn(&[&str], Vec<Vec<String>>) -> String) -> String {
+    let others =
+        list(status, "processes").filter(|p| p["role"] != "node" && p["role"] != "container");
+    let mut text = format(&["PROCESS", "ROLE", "PID", "STATE"], others.map(process).collect());
+    let header = ["CONTAINER", "STATE", "PID", "ROOT", "LAYERS AND MOUNTS"];
+    text += &format(&header, list(status, "containers").map(container).collect());
     let waiting: Vec<&Value> = list(status, "waiting").collect();
     for one in waiting.iter().take(MESSAGES) {
         text += &(clip(&format!("{:<9} {}", word(&one["id"]), message(one)), WIDE) + "\n");
@@ -35,24 +50,24 @@ pub fn plain(status: &Value) -> String {
     if waiting.len() > MESSAGES {
         text += &(told("status-waiting", &[("n", &(waiting.len() - MESSAGES).to_string())]) + "\n");
     }
-    // The nodes come last: a small shell shows the end.
+    // The nodes come last, because a short terminal shows only the end.
     let header = ["NODE", "ROLE", "TERM", "COMMIT", "LAST", "VOTED", "APPLIED", "PID"];
-    text + &links(status) + &rows(&header, list(status, "nodes").map(node))
+    text + &links(status) + &format(&header, list(status, "nodes").map(node).collect())
 }
 
-/// The answer of `lab log`.
+/// Formats the result of `lab log`.
 pub fn log(log: &Value) -> String {
     let entry = |entry: &Value| ["index", "term", "text"].map(|field| word(&entry[field])).to_vec();
     table(&["INDEX", "TERM", "COMMAND"], &list(log, "entries").map(entry).collect::<Vec<_>>())
 }
 
-/// A message in words.
+/// Describes a message between machines.
 pub fn message(message: &Value) -> String {
     let fields = ["kind", "from", "to", "note"].map(|field| (field, word(&message[field])));
     told("message", &fields.each_ref().map(|(field, text)| (*field, text.as_str())))
 }
 
-/// A plain value.
+/// Formats a JSON scalar without quotes.
 pub fn word(value: &Value) -> String {
     match value {
         Value::Null => "-".into(),
@@ -65,10 +80,20 @@ fn list<'a>(value: &'a Value, field: &str) -> impl Iterator<Item = &'a Value> {
     value[field].as_array().into_iter().flatten()
 }
 
-/// A table, if there is anything in it.
-fn rows(header: &[&str], rows: impl Iterator<Item = Vec<String>>) -> String {
-    let rows: Vec<Vec<String>> = rows.collect();
+fn rows(header: &[&str], rows: Vec<Vec<String>>) -> String {
     if rows.is_empty() { String::new() } else { table(header, &rows) }
+}
+
+/// Formats rows without a header. The values whose meaning is not obvious get a label.
+fn labelled_rows(header: &[&str], mut rows: Vec<Vec<String>>) -> String {
+    const LABELLED: [&str; 6] = ["TERM", "COMMIT", "LAST", "VOTED", "APPLIED", "PID"];
+    for row in &mut rows {
+        for (cell, name) in row.iter_mut().zip(header).filter(|(_, name)| LABELLED.contains(name)) {
+            *cell = format!("{} {cell}", name.to_lowercase());
+        }
+    }
+    let table = table(&vec![""; header.len()], &rows);
+    table.lines().skip(1).map(|line| format!("{}\n", line.trim_end())).collect()
 }
 
 fn node(node: &Value) -> Vec<String> {
@@ -82,7 +107,8 @@ fn node(node: &Value) -> Vec<String> {
     [word(&node["name"]), role].into_iter().chain(rest).collect()
 }
 
-/// A process that has no table of its own: a brick, a manager, a mount.
+/// Returns the row of a process that is not a node or container, such as a brick, glusterd or a
+/// mount.
 fn process(process: &Value) -> Vec<String> {
     let state = match &process["state"] {
         Value::String(state) if state == "paused" => told("role-paused", &[]),
@@ -100,7 +126,7 @@ fn container(container: &Value) -> Vec<String> {
     rest.into_iter().chain([parts.join(", ")]).collect()
 }
 
-/// The links that have a rule. Those of one rule are told together: `link n1,n2 <> n3,n4,n5: cut`.
+/// Lists the links that have a fault, grouped by rule: `link n1,n2 <> n3,n4,n5: cut`.
 fn links(status: &Value) -> String {
     let mut rules: BTreeMap<String, BTreeMap<String, BTreeSet<String>>> = BTreeMap::new();
     for link in list(status, "links") {
@@ -119,7 +145,7 @@ fn links(status: &Value) -> String {
         };
         let mut groups: BTreeMap<BTreeSet<String>, BTreeSet<String>> = BTreeMap::new();
         for (from, to) in ends {
-            // Of a group in which each has links to all others, each is told to have one to the group.
+            // If every member of a group has this rule for all other members, print the group once.
             let group = with(from, to);
             let is_whole = group.len() > 2
                 && group.iter().all(|one| ends.get(one).is_some_and(|to| with(one, to) == group));
@@ -145,11 +171,27 @@ fn links(status: &Value) -> String {
 mod tests {
     use serde_json::json;
 
-    use super::links;
+    use super::{fitted, links};
 
-    /// Links of one rule take one line, whichever way they go.
     #[test]
-    fn equal_links_are_told_together() {
+    fn a_short_terminal_gets_rows_that_need_no_header() {
+        let node =
+            |n| json!({"name": format!("n{n}"), "role": "follower", "term": 2, "pid": 40 + n});
+        let status = json!({"world": "w", "nodes": Vec::from_iter((1..=5).map(node))});
+        assert!(fitted(&status, Some(8)).contains("NODE ROLE"));
+        assert_eq!(fitted(&status, Some(8)), fitted(&status, None));
+        let short = fitted(&status, Some(7));
+        let lines: Vec<&str> = short.lines().collect();
+        assert_eq!(lines.len(), 6, "{short}");
+        assert!(
+            lines[0].starts_with("n1 follower term 2") && lines[0].ends_with("pid 41"),
+            "{short}"
+        );
+        assert!(lines[5].starts_with("w "), "{short}");
+    }
+
+    #[test]
+    fn links_with_the_same_rule_share_a_line() {
         let cut = |links: &[&str]| {
             let link = |link: &&str| json!({"from": link[..2], "to": link[2..], "cut": true});
             links_of(&json!({ "links": links.iter().map(link).collect::<Vec<_>>() }))

@@ -1,4 +1,4 @@
-//! Who waits long for a node is told why, as far as the world knows it.
+//! Explains why a request to a node is taking a long time.
 
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
@@ -10,16 +10,17 @@ use crate::sandbox::machines;
 use crate::tools::output::told;
 use crate::world::{Command, client::Client, wire};
 
-/// So long nothing is said: a write that one watches takes four seconds.
-const PATIENCE: Duration = Duration::from_millis(5500);
+/// The delay before the explanation appears. A write in slow motion takes four seconds.
+const QUIET_PERIOD: Duration = Duration::from_millis(5500);
 
-/// Does what may have to wait for a node, given by name or address. If it takes long, a line on standard error says why; but not
-/// in the background, where it would stand in the prompt of who goes on.
+/// Runs a request to a node, given by name or address. If it takes a long time, prints the reason
+/// on standard error. A background job prints nothing, because the text would appear in the user's
+/// prompt.
 pub fn patiently<T>(host: &str, request: impl FnOnce() -> T) -> T {
     let (done, waits) = channel::<()>();
     let host = host.to_owned();
     std::thread::spawn(move || {
-        if waits.recv_timeout(PATIENCE) == Err(RecvTimeoutError::Timeout)
+        if waits.recv_timeout(QUIET_PERIOD) == Err(RecvTimeoutError::Timeout)
             && !tcgetpgrp(std::io::stderr()).is_ok_and(|front| front != getpgrp())
             && let Some(why) = why(&host)
         {
@@ -31,7 +32,7 @@ pub fn patiently<T>(host: &str, request: impl FnOnce() -> T) -> T {
     outcome
 }
 
-/// Why a node does not answer. `None`: it is no node of this world.
+/// Returns why a node is not answering, or `None` if `host` is not a node of this world.
 pub fn why(host: &str) -> Option<String> {
     let (name, _) =
         machines::all().find(|(name, address)| name == host || address.to_string() == host)?;
@@ -51,8 +52,8 @@ pub fn why(host: &str) -> Option<String> {
     };
     let reached = nodes.iter().filter(is_reached).count();
     let id = match () {
-        () if node["alive"] == false => "said-down",
-        () if node["state"] == "paused" => "said-paused",
+        () if node["alive"] == false => "error-not-running",
+        () if node["state"] == "paused" => "error-paused",
         () if status["frozen"] == true => "wait-frozen",
         () if reached * 2 <= nodes.len() => "wait-minority",
         () if status["speed"] != 1.0 => "wait-slow",
