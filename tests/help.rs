@@ -1,8 +1,8 @@
-//! What `--help` says, in the person's language.
+//! The `--help` output, completions and man pages.
 
 use std::process::Command;
 
-/// Whoever reads Chinese finds no line of help in English, in any command.
+/// In Chinese, no command has a line of English help.
 #[test]
 fn help_is_whole_in_chinese() {
     let help = |words: &[&str]| {
@@ -18,7 +18,7 @@ fn help_is_whole_in_chinese() {
     };
     let is_chinese = |text: &str| text.contains(|c: char| ('\u{4e00}'..='\u{9fff}').contains(&c));
     let listed = help(&[]);
-    // A command's line is its name and what it is for.
+    // Each command is listed as its name and a description.
     let verbs =
         listed.lines().filter(|line| is_chinese(line)).filter_map(|line| line.strip_prefix("  "));
     let verbs: Vec<_> = verbs.filter_map(|line| line.split(' ').next()).collect();
@@ -27,7 +27,7 @@ fn help_is_whole_in_chinese() {
     for words in verbs.iter().map(std::slice::from_ref).chain(below.iter().map(|words| &words[..]))
     {
         let help = help(words);
-        // Examples are commands; behind the usage each line explains something.
+        // Skip the examples, which are commands. Every line after the usage is a description.
         let (_, explained) =
             help.split_once("用法：").unwrap_or_else(|| panic!("{words:?}: {help}"));
         for line in explained

@@ -35,13 +35,7 @@ fn run_passes_the_status_on() {
         assert_eq!(status(&["run", "--", "no-such-command"]), Some(127), "{who:?}");
         assert_eq!(status(&["run", "--", "/etc/passwd"]), Some(126), "{who:?}");
         assert_eq!(status(&["run", "--nodes", "many"]), Some(2), "{who:?}");
-        let mut at_root = home.terrarium(["run", "--", "true"]);
-        let refused = at_root.current_dir("/").output().unwrap();
-        assert_eq!(refused.status.code(), Some(125), "{who:?}");
-        assert!(err(&refused).contains("make a folder"), "{}", err(&refused));
-        let at_home =
-            home.terrarium(["run", "--", "true"]).current_dir(home.path()).output().unwrap();
-        assert_eq!(at_home.status.code(), Some(125), "{who:?}");
+        assert_eq!(status(&["run", "--write", "/", "--", "true"]), Some(125), "{who:?}");
     }
 }
 

@@ -462,13 +462,13 @@ fn no_folder_too_many() {
             &state,
             &hidden,
         ] {
-            let mut run = home.terrarium(["run", "--", "true"]);
+            let mut run = home.terrarium(["run", "--write", ".", "--", "true"]);
             let output = run.current_dir(folder).env("PATH", &commands).output().unwrap();
             assert_eq!(output.status.code(), Some(125), "{who:?}: {}", folder.display());
-            assert!(err(&output).contains("make a folder"), "{}", err(&output));
+            assert!(err(&output).contains("cannot share this folder"), "{}", err(&output));
         }
         for path in ["", ".", "../bin"] {
-            let mut run = home.terrarium(["run", "--", "true"]);
+            let mut run = home.terrarium(["run", "--write", ".", "--", "true"]);
             let status = run
                 .current_dir(&commands)
                 .env("PATH", format!("{path}:/usr/bin"))

@@ -1,4 +1,4 @@
-//! `terrarium doctor`: what this machine can do, found out by doing it, and the one line that mends what it cannot.
+//! `terrarium doctor`: tests what the host allows, and gives a remedy for each problem.
 
 use std::ffi::OsString;
 use std::process::{Command, ExitCode};
@@ -7,38 +7,45 @@ use std::time::Instant;
 use clap::Parser;
 use fluent_bundle::FluentValue;
 
-use super::fail;
-use crate::sandbox::{While, id_map::first_free, own_exe, probe, world_folder};
+use super::{apparmor, fail};
+use crate::sandbox::{Error, While, id_map::first_free, own_exe, probe, world_folder};
 use crate::tools::output::texts;
 use crate::tui::width::{columns, left};
 
-/// Tell what this machine can do, and what would mend what it cannot.
+/// Check whether this machine can run worlds, and show how to fix any problem.
 #[derive(Parser)]
 #[command(name = "terrarium doctor")]
-struct Args {}
+pub(super) struct Args {
+    /// Print only an AppArmor profile that lets this binary create user namespaces.
+    #[arg(long)]
+    apparmor_profile: bool,
+}
 
-/// It is well.
-const WELL: char = '+';
-/// There are worlds without it.
-const LESS: char = '!';
-/// Without it there is no world.
-const NONE: char = 'x';
+/// Marks a check that passed.
+const PASSED: char = '+';
+/// Marks a problem that does not prevent opening a world.
+const WARNING: char = '!';
+/// Marks a problem that prevents opening a world.
+const FATAL: char = 'x';
 
-/// One thing that was tried.
+/// The result of one check.
 struct Finding {
     name: &'static str,
-    /// [`WELL`], [`LESS`] or [`NONE`].
+    /// [`PASSED`], [`WARNING`] or [`FATAL`].
     mark: char,
     detail: String,
-    /// The cause, and what mends it.
+    /// The cause and the remedy, line by line.
     remarks: Vec<String>,
 }
 
 pub fn main(args: &[OsString]) -> ExitCode {
-    super::parse::<Args>("terrarium doctor", args);
+    if super::parse::<Args>("terrarium doctor", args).apparmor_profile {
+        super::say(&apparmor::profile(&executable()));
+        return ExitCode::SUCCESS;
+    }
     let findings = examine();
     super::say(&plain(&findings));
-    ExitCode::from(if findings.iter().any(|finding| finding.mark == NONE) { 3 } else { 0 })
+    ExitCode::from(if findings.iter().any(|finding| finding.mark == FATAL) { 3 } else { 0 })
 }
 
 fn plain(findings: &[Finding]) -> String {
@@ -52,31 +59,57 @@ fn plain(findings: &[Finding]) -> String {
         finding.remarks.iter().for_each(|line| text += &format!("    {line}\n"));
     }
     let has = |mark: char| findings.iter().any(|finding| finding.mark == mark);
-    let verdict = if has(NONE) {
+    let verdict = if has(FATAL) {
         "doctor-none"
-    } else if has(LESS) {
+    } else if has(WARNING) {
         "doctor-but"
     } else {
         "doctor-all-well"
     };
     text += &format!("\n{}\n", texts().get(verdict));
-    if has(NONE) && findings.iter().any(|finding| finding.name == "folder" && finding.mark == WELL)
+    if has(FATAL)
+        && findings.iter().any(|finding| finding.name == "folder" && finding.mark == PASSED)
     {
         text += &format!("{}\n", texts().get("doctor-loopback"));
     }
     text
 }
 
-/// What is needed for a world, in the order in which one thing needs the other: what fails first is the cause, so nothing is
-/// tried after it. Then what does without.
+/// Adds the cause and the remedy to an error from opening a world.
+pub(super) fn explain(error: Error) -> Error {
+    let reason = error.to_string();
+    let finding = requirements().find(|finding| finding.mark == FATAL);
+    let remarks = match finding {
+        Some(finding) => finding.remarks,
+        None if is_disk_full(&reason) => {
+            failed("world", FATAL, String::new(), "full", &reason).remarks
+        }
+        None => return error,
+    };
+    Error::new(texts().get("doctor-cannot-open"), remarks.join("\n  "))
+}
+
+fn is_disk_full(reason: &str) -> bool {
+    ["No space left", "uota exceeded"].iter().any(|words| reason.contains(words))
+}
+
+fn executable() -> String {
+    own_exe().unwrap_or_else(|_| "terrarium".into()).display().to_string()
+}
+
+/// Runs the checks of a world's parts lazily. Each depends on the earlier ones, so the first fatal
+/// finding is the cause of any later failure.
+fn requirements() -> impl Iterator<Item = Finding> {
+    [kernel, folder].into_iter().map(|check| check()).chain(probe::PROBES.iter().map(probed))
+}
+
+/// Checks the requirements up to the first fatal finding, and then the terminal.
 fn examine() -> Vec<Finding> {
-    let needed = [kernel, folder].into_iter().map(|look| look());
-    let needed = needed.chain(probe::PROBES.iter().map(probed));
-    let needed = needed.chain([ids, world].into_iter().map(|look| look()));
+    let needed = requirements().chain([ids, world].into_iter().map(|check| check()));
     let mut findings = Vec::new();
     for finding in needed {
         findings.push(finding);
-        if findings.last().is_some_and(|last| last.mark == NONE) {
+        if findings.last().is_some_and(|last| last.mark == FATAL) {
             break;
         }
     }
@@ -84,7 +117,7 @@ fn examine() -> Vec<Finding> {
     findings
 }
 
-/// Where worlds are kept must be ours to write to.
+/// Checks that the state folder is writable.
 fn folder() -> Finding {
     let tried = world_folder::state_dir().and_then(|dir| {
         let probe = dir.join(format!(".probe-{}", std::process::id()));
@@ -92,46 +125,51 @@ fn folder() -> Finding {
         made.when(|| dir.display().to_string()).map(|()| dir)
     });
     match tried {
-        Ok(dir) => well("folder", dir.display().to_string()),
-        Err(error) => ill("folder", NONE, String::new(), "folder", &error.to_string()),
+        Ok(dir) => passed("folder", dir.display().to_string()),
+        Err(error) => failed("folder", FATAL, String::new(), "folder", &error.to_string()),
     }
 }
 
-fn well(name: &'static str, detail: String) -> Finding {
-    Finding { name, mark: WELL, detail, remarks: Vec::new() }
+fn passed(name: &'static str, detail: String) -> Finding {
+    Finding { name, mark: PASSED, detail, remarks: Vec::new() }
 }
 
-/// A finding with the cause and the mend of this name.
-fn ill(name: &'static str, mark: char, detail: String, why: &str, reason: &str) -> Finding {
-    let reason = [("reason", FluentValue::from(reason))];
-    let cause = texts().with(&format!("doctor-cause-{why}"), &reason);
-    Finding { name, mark, detail, remarks: vec![cause, texts().get(&format!("doctor-mend-{why}"))] }
+/// Returns a finding with the messages `doctor-cause-WHY` and `doctor-fix-WHY`.
+fn failed(name: &'static str, mark: char, detail: String, why: &str, reason: &str) -> Finding {
+    let cause = texts().with(&format!("doctor-cause-{why}"), &[("reason", reason.into())]);
+    let command = apparmor::install_command(&executable());
+    let fix = texts().with(&format!("doctor-fix-{why}"), &[("command", command.into())]);
+    let mut remarks: Vec<String> =
+        [&*cause].into_iter().chain(fix.lines()).map(Into::into).collect();
+    if why == "apparmor" {
+        remarks.extend(
+            apparmor::profile(&executable())
+                .lines()
+                .map(|line| format!("  {line}").trim_end().to_owned()),
+        );
+    }
+    Finding { name, mark, detail, remarks }
 }
 
 fn kernel() -> Finding {
     let release = nix::sys::utsname::uname()
         .map(|u| u.release().to_string_lossy().into_owned())
         .unwrap_or_default();
-    let mut numbers =
-        release.split(|c: char| !c.is_ascii_digit()).filter_map(|n| n.parse::<u32>().ok());
-    let version = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
-    if version >= (5, 12) {
-        well("kernel", release)
+    if probe::has_mount_setattr() {
+        passed("kernel", release)
     } else {
-        ill("kernel", NONE, release, "kernel", "")
+        failed("kernel", FATAL, release, "kernel", "")
     }
 }
 
 fn probed(name: &&'static str) -> Finding {
     match (probe::in_child(name).map_err(|e| e.reason), *name) {
-        (Ok(_), name) => well(name, String::new()),
-        (Err(reason), "userns") => {
-            let is_full = ["EAGAIN", "os error 11"].iter().any(|code| reason.contains(code));
-            let why = if is_full { "processes" } else { probe::what_forbids() };
-            ill("userns", NONE, String::new(), why, &reason)
+        (Ok(_), name) => passed(name, String::new()),
+        (Err(_), "fuse") => failed("fuse", WARNING, String::new(), "fuse", ""),
+        (Err(reason), "overlay") => failed("overlay", FATAL, String::new(), "overlay", &reason),
+        (Err(reason), name) => {
+            failed(name, FATAL, String::new(), probe::cause_of(&reason), &reason)
         }
-        (Err(_), "fuse") => ill("fuse", LESS, String::new(), "fuse", ""),
-        (Err(reason), name) => ill(name, NONE, String::new(), "refused", &reason),
     }
 }
 
@@ -139,17 +177,17 @@ fn ids() -> Finding {
     let count =
         probe::in_child("userns").ok().and_then(|count| count.parse::<u64>().ok()).unwrap_or(0);
     if count > 1 {
-        return well(
+        return passed(
             "ids",
             texts().with("doctor-detail-ids", &[("count", FluentValue::from(count.to_string()))]),
         );
     }
     let free = [("first", FluentValue::from(first_free().to_string()))];
-    let remarks = vec![texts().get("doctor-cause-ids"), texts().with("doctor-mend-ids", &free)];
-    Finding { mark: LESS, remarks, ..well("ids", String::new()) }
+    let remarks = vec![texts().get("doctor-cause-ids"), texts().with("doctor-fix-ids", &free)];
+    Finding { mark: WARNING, remarks, ..passed("ids", String::new()) }
 }
 
-/// Opens a whole world, for the parts may work and not the whole.
+/// Opens a complete world, which can fail even if every part works.
 fn world() -> Finding {
     let begun = Instant::now();
     let tried = own_exe().map_err(|e| e.to_string()).and_then(|exe| {
@@ -165,18 +203,17 @@ fn world() -> Finding {
     });
     let took = [("ms", FluentValue::from(begun.elapsed().as_millis().to_string()))];
     match tried {
-        Ok(()) => well("world", texts().with("doctor-detail-took", &took)),
+        Ok(()) => passed("world", texts().with("doctor-detail-took", &took)),
         Err(reason) => {
-            let full =
-                ["No space left", "quota exceeded"].iter().any(|words| reason.contains(words));
-            ill("world", NONE, String::new(), if full { "full" } else { "refused" }, &reason)
+            let full = is_disk_full(&reason);
+            failed("world", FATAL, String::new(), if full { "full" } else { "refused" }, &reason)
         }
     }
 }
 
 fn terminal() -> Finding {
     let Ok((columns, rows)) = crossterm::terminal::size() else {
-        return well("terminal", "-".into());
+        return passed("terminal", "-".into());
     };
     let size = [
         ("columns", FluentValue::from(columns.to_string())),
@@ -184,9 +221,9 @@ fn terminal() -> Finding {
     ];
     let detail = texts().with("doctor-detail-size", &size);
     if columns >= 80 && rows >= 24 {
-        well("terminal", detail)
+        passed("terminal", detail)
     } else {
-        ill("terminal", LESS, detail, "terminal", "")
+        failed("terminal", WARNING, detail, "terminal", "")
     }
 }
 
@@ -195,16 +232,16 @@ fn utf8() -> Finding {
     let locale =
         ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(set).unwrap_or_else(|| "C".into());
     let is_utf8 = locale.to_lowercase().replace('-', "").contains("utf8");
-    if is_utf8 { well("utf8", locale) } else { ill("utf8", LESS, locale, "utf8", "") }
+    if is_utf8 { passed("utf8", locale) } else { failed("utf8", WARNING, locale, "utf8", "") }
 }
 
 fn colours() -> Finding {
     let term = std::env::var("TERM").unwrap_or_default();
     let plain = matches!(term.as_str(), "" | "dumb" | "vt100" | "vt220");
-    if plain { ill("colours", LESS, term, "colours", "") } else { well("colours", term) }
+    if plain { failed("colours", WARNING, term, "colours", "") } else { passed("colours", term) }
 }
 
-/// `probe NAME`: does one thing for real.
+/// Runs the hidden verb `probe NAME`.
 pub fn probe(args: &[OsString]) -> ExitCode {
     let [name] = args else { return ExitCode::from(2) };
     probe::run(&name.to_string_lossy())

@@ -1,4 +1,4 @@
-//! `terrarium enter`: join a running world from another terminal.
+//! `terrarium enter`: joins a running world from another terminal.
 
 use std::ffi::OsString;
 use std::io::IsTerminal;
@@ -19,13 +19,13 @@ use crate::tools::output::texts;
 #[derive(Parser)]
 #[command(name = "terrarium enter")]
 struct Args {
-    /// Which world, where several run.
+    /// The world to join, if several are running.
     #[arg(long, value_name = "NAME")]
     world: Option<String>,
     /// The folder to start in.
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// The command and its arguments; a shell if there is none.
+    /// The command and its arguments [default: a shell]
     #[arg(last = true)]
     command: Vec<OsString>,
 }
@@ -38,7 +38,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
     enter::end_as(code, &args.command)
 }
 
-/// Says why there is no world; gives the exit code.
+/// Prints why the world could not be opened or joined. Returns the exit code.
 pub fn refused(verb: &str, error: &Error) -> u8 {
     fail(verb, error, enter::FAILED);
     enter::FAILED
@@ -47,7 +47,7 @@ pub fn refused(verb: &str, error: &Error) -> u8 {
 fn join(args: &Args) -> Result<u8> {
     let place = place(args.world.as_deref())?;
     let work = place.work();
-    // A lab's world has no folder of the machine: there one is at its root.
+    // A lab's world has no host folder, so start at its root.
     let is_inside = |here: &PathBuf| work.as_ref().is_some_and(|work| here.starts_with(work));
     let here = std::env::current_dir().ok().filter(is_inside);
     let (hello, work) =
@@ -69,7 +69,7 @@ fn join(args: &Args) -> Result<u8> {
     Ok(code)
 }
 
-/// The world of this name, or the one that runs.
+/// Returns the named world, or else the only running one.
 pub fn place(name: Option<&str>) -> Result<Place> {
     if let Some(name) = name {
         return Place::of(name);
@@ -78,15 +78,13 @@ pub fn place(name: Option<&str>) -> Result<Place> {
     let mut running: Vec<Place> = worlds.filter(Place::is_running).collect();
     match (running.pop(), running.is_empty()) {
         (Some(only), true) => Ok(only),
-        (None, _) => {
-            Err(Error::new("no world runs", "open one with `terrarium run` or `terrarium`"))
-        }
+        (None, _) => Err(Error::new(texts().get("enter-none"), texts().get("enter-none-advice"))),
         (Some(last), false) => {
             let names: Vec<_> =
                 running.iter().chain([&last]).map(|place| place.name.clone()).collect();
             Err(Error::new(
-                "several worlds run",
-                format!("choose one with --world: {}", names.join(", ")),
+                texts().get("enter-several"),
+                texts().with("enter-several-advice", &[("names", names.join(", ").into())]),
             ))
         }
     }

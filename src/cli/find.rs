@@ -1,4 +1,4 @@
-//! A lab or a step by what a person calls it.
+//! Finds a lab or a step by its number, its id or words from its title.
 
 use std::sync::Arc;
 
@@ -6,17 +6,17 @@ use crate::i18n::Texts;
 use crate::lab::{Course, Lab, Lang, Step, Text};
 use crate::tools::output::texts;
 
-/// The lab with this number or name, or with these words in its name or title.
+/// Returns the lab with this number or id, or with these words in its id or title.
 pub fn find_lab<'a>(course: &'a Course, said: &str) -> Result<&'a Arc<Lab>, String> {
     find("lab", said, &course.labs, texts(), |lab| (lab.id.clone(), lab.title.clone()))
 }
 
-/// The same for a step.
+/// Returns the step with this number or id, or with these words in its id or title.
 pub fn find_step<'a>(lab: &'a Lab, said: &str) -> Result<&'a Step, String> {
     find("step", said, &lab.steps, texts(), |step| (step.id.clone(), step.title.clone()))
 }
 
-/// The one `what` with this number or name, or with these words in its name or title.
+/// Returns the only item that matches. `what` (`lab` or `step`) selects the error message.
 fn find<'a, T>(
     what: &str,
     said: &str,
@@ -28,7 +28,7 @@ fn find<'a, T>(
     if let Some((_, one)) = all.iter().enumerate().find(exact) {
         return Ok(one);
     }
-    // Whoever says a whole sentence means what has most of its words.
+    // If several words are given, the item that contains most of them wins.
     let fits = |one: &T| {
         let (name, title) = named(one);
         let text = Lang::ALL.map(|lang| title.get(lang)).join(" ").to_lowercase() + " " + &name;
@@ -52,7 +52,7 @@ fn find<'a, T>(
 mod tests {
     use super::{Lang, Text, Texts, find};
 
-    /// One finds a lab or a step by its number, its name, and words of its title; who says too little hears what there is.
+    /// An ambiguous query lists the candidates.
     #[test]
     fn words_find_it() {
         let all = ["pool", "kill-brick", "kill-mount"];

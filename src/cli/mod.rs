@@ -7,6 +7,7 @@
 //! Exit codes: 0 ok, 1 a check failed, 2 usage, 3 this machine cannot, 4 a lab file is invalid, 5 internal, 130
 //! interrupted; `run` passes on its command's own, with 125 for its own failures.
 
+mod apparmor;
 mod demo;
 mod doctor;
 mod enter;
@@ -55,6 +56,7 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("keeper", |args| crate::keeper::main(args).into(), ""),
     ("server", internal::server, ""),
     ("act-as", lab::run_as, ""),
+    ("bench", bench, ""),
     ("remove-world", internal::remove_world, ""),
 ];
 
@@ -87,6 +89,9 @@ pub fn main() -> ExitCode {
     if opens && !is_shim() && std::env::var_os("TERRARIUM_WORLD").is_some() {
         return fail("", &texts().get("inside-already"), 2);
     }
+    if args.get(1).is_none_or(|word| word == "run" || word == "screen") && !is_shim() {
+        announce_local_storage();
+    }
     if args.len() == 3 && args[1] == "help" {
         args[1..].rotate_left(1);
         args[2] = "--help".into();
@@ -99,6 +104,19 @@ pub fn main() -> ExitCode {
         Some(run) => run(&args[2..]),
         None => other(word),
     }
+}
+
+/// Tells the user, once, if the state folder cannot hold worlds and a local folder is used instead.
+fn announce_local_storage() {
+    let Some(state) = crate::world::state_folder::folder() else { return };
+    if let (_, Some(notice)) = crate::sandbox::world_storage::store_for_new_worlds(&state) {
+        eprintln!("terrarium: {notice}");
+    }
+}
+
+/// Runs the hidden verb `bench`, which points to its replacement.
+fn bench(_: &[OsString]) -> ExitCode {
+    fail("bench", &texts().get("cli-bench-moved"), 2)
 }
 
 /// Whether the program was called by the name of a tool that it stands in for.

@@ -1,4 +1,4 @@
-//! `terrarium moment`: the last minute of a world as a file that somebody else looks at by `terrarium demo --from`.
+//! `terrarium moment`: saves a world's last minute to a file that `terrarium demo --from` opens.
 
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -14,19 +14,19 @@ use crate::tools::lab::is_inside;
 use crate::tools::output::told;
 use crate::world::{Client, moment, wire};
 
-/// Write the last minute of a world as a file that others look at.
+/// Save the last minute of a world to a file that others can replay.
 #[derive(Parser)]
 #[command(name = "terrarium moment")]
 struct Args {
     /// The file to write.
     file: Option<PathBuf>,
-    /// Which world, where several run.
+    /// The world to save, if several are running.
     #[arg(long, value_name = "NAME")]
     world: Option<String>,
-    /// Not the last minute alone, but all since the world was opened.
+    /// Save everything since the world was opened.
     #[arg(long)]
     whole: bool,
-    /// End with this event, and not now.
+    /// End at this event instead of now.
     #[arg(long, value_name = "SEQ", hide = true)]
     until: Option<u64>,
 }
@@ -38,7 +38,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
 
 fn write(args: &Args) -> Result<(), String> {
     let socket = match std::env::var("TERRARIUM_WORLD") {
-        // Nobody outside would find the file.
+        // The file would not be visible outside the lab's world.
         Ok(world) if world.starts_with("lab-") => return Err(told("moment-inside", &[])),
         _ if is_inside() => wire::socket_path(),
         _ => {

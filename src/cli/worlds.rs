@@ -1,4 +1,4 @@
-//! `terrarium worlds`: the worlds that are kept on this machine; ending and removing them.
+//! `terrarium worlds`: lists, stops and removes worlds.
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -12,7 +12,7 @@ use super::{fail, say};
 use crate::sandbox::{Result, enter, world_folder, world_folder::Place};
 use crate::tools::output::texts;
 
-/// List the worlds that run or are kept; end and remove them.
+/// List, stop or remove running and saved worlds.
 #[derive(Parser)]
 #[command(name = "terrarium worlds")]
 struct Args {
@@ -22,15 +22,15 @@ struct Args {
 
 #[derive(Subcommand)]
 enum What {
-    /// End worlds that run, with all that runs in them.
+    /// Stop running worlds and all their processes.
     Stop {
-        /// Their names.
+        /// The names of the worlds.
         #[arg(required = true, value_name = "NAME")]
         names: Vec<String>,
     },
-    /// Remove worlds with all that is in them.
+    /// Remove worlds and all their files.
     Remove {
-        /// Their names.
+        /// The names of the worlds.
         #[arg(required = true, value_name = "NAME")]
         names: Vec<String>,
     },
@@ -45,7 +45,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
     }
 }
 
-/// Does it to each of these worlds, also if it fails with one.
+/// Applies `act` to each world, continuing after a failure.
 fn each(names: &[String], act: impl Fn(&Place) -> Result<()>) -> ExitCode {
     let failed = |name: &String| {
         Some(fail("worlds", &Place::of(name).and_then(|place| act(&place)).err()?, 1))
@@ -55,7 +55,7 @@ fn each(names: &[String], act: impl Fn(&Place) -> Result<()>) -> ExitCode {
 
 fn stop(place: &Place) -> Result<()> {
     let opener = opener(Pid::from_raw(enter::keeper(place)?));
-    // A keeper that somebody has stopped hears the last one alone.
+    // A keeper that has been paused reacts only to SIGKILL.
     for signal in std::iter::repeat_n(Signal::SIGTERM, 50).chain(std::iter::repeat(Signal::SIGKILL))
     {
         if !place.is_running() {
@@ -63,7 +63,7 @@ fn stop(place: &Place) -> Result<()> {
         }
         match enter::keeper(place) {
             Ok(keeper) => drop(kill(Pid::from_raw(keeper), signal)),
-            // If it was stopped as a job in the background, it must hear that its world has ended.
+            // The opener may be a stopped background job. It must resume to release the lock.
             Err(_) => drop(opener.map(|opener| kill(opener, Signal::SIGCONT))),
         }
         std::thread::sleep(Duration::from_millis(20));
@@ -71,7 +71,8 @@ fn stop(place: &Place) -> Result<()> {
     Ok(())
 }
 
-/// Who opened the world: the parent of its guard, whose session the keeper's parent is in.
+/// Returns the process that opened the world: the parent of the guard, which leads the session of
+/// the keeper's parent.
 fn opener(keeper: Pid) -> Option<Pid> {
     let parent = |pid: Pid| {
         let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;

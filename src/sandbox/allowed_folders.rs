@@ -1,45 +1,104 @@
-//! Which folders of the host may be opened to a world, to be written or to be read.
+//! Decides which host folders a world may read or write.
 //!
-//! A folder is opened with everything below it. So one that holds the home, the worlds themselves, a part of the system or
-//! something mounted is refused: whoever starts there seldom means all of that.
+//! Sharing a folder shares everything below it. A folder is therefore refused if it contains a
+//! home, the stored worlds, part of the system or a mount point.
 
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use super::{Error, Result, While, world_folder};
+use super::{Error, Result, world_storage};
+use crate::i18n::Message;
+use crate::world::state_folder;
 
-/// Parts of the system, and places that a world has of its own.
+/// System folders, and paths at which a world has its own folder.
 const SYSTEM: &[&str] = &[
     "bin", "boot", "dev", "etc", "home", "lib", "lib64", "opt", "proc", "root", "run", "sbin",
     "snap", "srv", "sys", "tmp", "usr", "var", "var/tmp",
 ];
-/// Those of them in which nobody keeps a folder to work in.
+/// System folders whose subfolders are never writable either.
 const CLOSED: &[&str] =
     &["bin", "boot", "dev", "etc", "lib", "lib64", "proc", "run", "sbin", "sys", "usr"];
+/// Entries that identify a Windows or macOS home, as WSL and virtual machines share them.
+const FOREIGN_HOME_MARKS: &[&str] = &["AppData", "NTUSER.DAT", "Library/Keychains"];
 
-/// The folder that a world may write to: this path without links. Who may not is told to `try_this`.
-pub fn to_write(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf> {
-    let folder = checked(folder, &try_this)?;
-    let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-    let mounts = mounts.lines().filter_map(|line| line.split(' ').nth(4)).map(PathBuf::from);
-    let homes: Vec<_> = homes().collect();
-    let is_private = homes.iter().any(|home| hides(home, &folder));
-    let mut held = homes.into_iter().chain(mounts.filter(|mount| *mount != folder));
-    let in_system = CLOSED.iter().any(|top| folder.starts_with(Path::new("/").join(top)));
-    // What is put into a folder of PATH is a command outside.
-    if in_system
-        || on_path().contains(&folder)
-        || is_private
-        || held.any(|held| held.starts_with(&folder))
-    {
-        return Err(refused(&folder, &try_this()));
-    }
-    Ok(folder)
+/// Why a folder cannot be shared with a world.
+#[derive(Debug)]
+pub(crate) enum Unsafe {
+    Unreadable(std::io::Error),
+    NotAFolder,
+    System,
+    Home,
+    Hidden,
+    /// A file that is written there becomes a command on the host.
+    OnPath,
+    HasMounts,
+    HasState,
+    /// The user is root, and other users can enter the folder.
+    OpenToOthers,
+    /// The user is root, and the file system does not support idmapped mounts.
+    NoIdMapping,
 }
 
-/// The folders of `PATH`, without links. An empty one means the folder that we are in.
+impl Unsafe {
+    pub fn message(&self) -> Message {
+        Message::new(match self {
+            Self::Unreadable(why) => return Message::new("folder-unreadable").with("why", why),
+            Self::NotAFolder => "folder-not-a-folder",
+            Self::System => "folder-system",
+            Self::Home => "folder-home",
+            Self::Hidden => "folder-hidden",
+            Self::OnPath => "folder-on-path",
+            Self::HasMounts => "folder-has-mounts",
+            Self::HasState => "folder-has-state",
+            Self::OpenToOthers => "folder-open-to-others",
+            Self::NoIdMapping => "folder-no-id-mapping",
+        })
+    }
+
+    /// Returns the error for a folder that the user named explicitly.
+    pub fn error(&self, folder: &Path) -> Error {
+        let reason = Message::new("folder-refused").nested("why", self.message());
+        Error::new(folder.display().to_string(), reason)
+    }
+}
+
+/// Returns the canonical path of a folder that a world may write to. If it may not, the error
+/// contains the advice from `try_this`.
+pub fn to_write(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf> {
+    writable(folder).map_err(|_| Error::new(folder.display().to_string(), try_this()))
+}
+
+/// Returns the canonical path of a folder that a world may write to.
+pub(crate) fn writable(folder: &Path) -> std::result::Result<PathBuf, Unsafe> {
+    let folder = folder.canonicalize().map_err(Unsafe::Unreadable)?;
+    if homes().any(|home| home.starts_with(&folder)) || holds_foreign_home(&folder) {
+        return Err(if folder.parent().is_none() { Unsafe::System } else { Unsafe::Home });
+    }
+    let folder = readable(&folder)?;
+    let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
+    let mut mounts = mounts.lines().filter_map(|line| line.split(' ').nth(4)).map(unescape);
+    if CLOSED.iter().any(|top| folder.starts_with(Path::new("/").join(top))) {
+        Err(Unsafe::System)
+    } else if on_path().contains(&folder) {
+        Err(Unsafe::OnPath)
+    } else if is_private(&folder) {
+        Err(Unsafe::Hidden)
+    } else if mounts.any(|mount| mount != folder && mount.starts_with(&folder)) {
+        Err(Unsafe::HasMounts)
+    } else {
+        Ok(folder)
+    }
+}
+
+/// Decodes a path from /proc/self/mountinfo.
+fn unescape(path: &str) -> PathBuf {
+    let escapes = [(r"\040", " "), (r"\011", "\t"), (r"\012", "\n"), (r"\134", r"\")];
+    escapes.iter().fold(path.to_owned(), |path, (from, to)| path.replace(from, to)).into()
+}
+
+/// Returns the canonical folders of `PATH`. An empty entry means the current folder.
 pub fn on_path() -> Vec<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     std::env::split_paths(&path)
@@ -47,53 +106,65 @@ pub fn on_path() -> Vec<PathBuf> {
         .collect()
 }
 
-/// Whether the caller's home hides this folder, as it does settings and keys: `~/.ssh`.
+/// Returns true if the folder is in a hidden folder of a home, such as `~/.ssh` or `AppData`.
 pub fn is_private(folder: &Path) -> bool {
-    homes().any(|home| hides(&home, folder))
+    let top = |home: &Path| Some(folder.strip_prefix(home).ok()?.iter().next()?.as_bytes());
+    let is_hidden = |name: &[u8]| name.starts_with(b".");
+    // Windows and macOS file systems ignore case.
+    let is_settings =
+        |name: &[u8]| [b"AppData", b"Library"].iter().any(|n| name.eq_ignore_ascii_case(*n));
+    let mut foreign = folder.ancestors().skip(1).filter(|dir| is_foreign_home(dir));
+    homes().any(|home| top(&home).is_some_and(is_hidden))
+        || foreign.any(|home| top(home).is_some_and(|name| is_hidden(name) || is_settings(name)))
 }
 
-fn hides(home: &Path, folder: &Path) -> bool {
-    let below = folder.strip_prefix(home).ok().and_then(|below| below.components().next());
-    below.is_some_and(|top| top.as_os_str().as_bytes().starts_with(b"."))
+fn is_foreign_home(folder: &Path) -> bool {
+    FOREIGN_HOME_MARKS.iter().any(|mark| folder.join(mark).symlink_metadata().is_ok())
 }
 
-/// Whether nobody but the machine's root comes into `folder`. What root's world leaves there belongs to root: a program to which it
-/// gave capabilities would lend them to everybody.
+/// Returns true for a Windows or macOS home, the `Users` folder that holds it, and their drive.
+fn holds_foreign_home(folder: &Path) -> bool {
+    let is_users = folder.file_name().is_some_and(|name| name.eq_ignore_ascii_case("Users"));
+    let users = if is_users { folder.to_owned() } else { folder.join("Users") };
+    let mut profiles = fs::read_dir(users).into_iter().flatten().flatten();
+    is_foreign_home(folder) || profiles.any(|profile| is_foreign_home(&profile.path()))
+}
+
+/// Checks that `folder` is below a folder that only root can enter. The files that root's world
+/// creates belong to root, so a program with file capabilities would give them to any user who can
+/// run it. The mode of `folder` itself does not count, because the world can change it.
 pub fn is_roots_alone(folder: &Path) -> Result<()> {
     let closed = |dir: &Path| {
         dir.metadata().is_ok_and(|found| found.uid() == 0 && found.mode() & 0o077 == 0)
     };
-    let reason = "others can come here, and a program that root leaves could lend them its rights; start in a folder below one that only root can enter, such as /root";
-    // Its own mode can be changed from inside.
-    if folder.ancestors().skip(1).any(closed) { Ok(()) } else { Err(refused(folder, reason)) }
-}
-
-/// A folder that a world may read: this path without links.
-pub fn to_read(folder: &Path) -> Result<PathBuf> {
-    checked(folder, || "it holds more than a world may see; name a folder below it".into())
-}
-
-fn checked(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf> {
-    let folder =
-        folder.canonicalize().when(|| format!("opening the folder {}", folder.display()))?;
-    let worlds = world_folder::state_dir()?;
-    let worlds = worlds.canonicalize().unwrap_or(worlds);
-    let system =
-        SYSTEM.iter().map(|top| Path::new("/").join(top)).find(|top| top.starts_with(&folder));
-    let held = system
-        .or_else(|| (worlds.starts_with(&folder) || folder.starts_with(&worlds)).then_some(worlds));
-    match held {
-        Some(_) => Err(refused(&folder, &try_this())),
-        None if !folder.is_dir() => Err(refused(&folder, "it is no folder")),
-        None => Ok(folder),
+    if folder.ancestors().skip(1).any(closed) {
+        Ok(())
+    } else {
+        Err(Unsafe::OpenToOthers.error(folder))
     }
 }
 
-fn refused(folder: &Path, reason: &str) -> Error {
-    Error::new(format!("the folder {}", folder.display()), reason)
+/// Returns the canonical path of a folder that a world may read.
+pub fn to_read(folder: &Path) -> Result<PathBuf> {
+    readable(folder).map_err(|why| why.error(folder))
 }
 
-/// The caller's home, by the environment and by the table of users.
+fn readable(folder: &Path) -> std::result::Result<PathBuf, Unsafe> {
+    let folder = folder.canonicalize().map_err(Unsafe::Unreadable)?;
+    let stores = state_folder::folder().into_iter().chain([world_storage::local_root()]);
+    let mut stores = stores.map(|store| store.canonicalize().unwrap_or(store));
+    if SYSTEM.iter().any(|top| Path::new("/").join(top).starts_with(&folder)) {
+        Err(Unsafe::System)
+    } else if stores.any(|store| store.starts_with(&folder) || folder.starts_with(&store)) {
+        Err(Unsafe::HasState)
+    } else if !folder.is_dir() {
+        Err(Unsafe::NotAFolder)
+    } else {
+        Ok(folder)
+    }
+}
+
+/// Returns the user's home according to both the environment and the user database.
 fn homes() -> impl Iterator<Item = PathBuf> {
     let user = nix::unistd::User::from_uid(nix::unistd::getuid()).ok().flatten();
     let homes =

@@ -33,6 +33,8 @@ const RANGE: u32 = 65536;
 /// The first of [`RANGE`] ids that nobody on a machine has: root in a world that the machine's root opened. SSSD gives accounts ids up to
 /// 2000200000, systemd containers up to 1879048191; from 2147483648 on they are subordinate ids of FreeIPA.
 pub const NOBODYS: u32 = 2_100_000_000;
+/// The owner of a pinned working folder. The folder's mount maps this id, but the world does not.
+pub(super) const PINNED_OWNER: u32 = NOBODYS + RANGE;
 
 /// How the ids of a new user namespace are mapped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,6 +45,8 @@ pub enum Ids {
     Same,
     /// [`NOBODYS`]; the process becomes root among them. For the machine's root.
     Nobodys,
+    /// Like `Nobodys`, plus the owner of a pinned working folder. For idmapped mounts only.
+    Mounts,
 }
 
 /// Runs `body` in a child of this process, which has one thread: in the new namespaces `spaces`, and with `ids` in a user namespace of
@@ -85,8 +89,7 @@ pub fn become_root() -> Result<()> {
 /// A user namespace with [`NOBODYS`] ids, to open a folder of the machine's root by: what is his there is then root's inside.
 pub fn nobodys() -> Result<OwnedFd> {
     // It is killed before.
-    let child =
-        in_namespaces(CloneFlags::empty(), Some(Ids::Nobodys), || u8::from(sleep(60) == 0))?;
+    let child = in_namespaces(CloneFlags::empty(), Some(Ids::Mounts), || u8::from(sleep(60) == 0))?;
     let namespace = File::open(format!("/proc/{child}/ns/user"));
     let _ = kill(child, Signal::SIGKILL);
     code_of(child);
@@ -129,6 +132,9 @@ fn map(pid: Pid, ids: Ids) -> io::Result<()> {
         Ids::Nobodys => ["uid_map", "gid_map"]
             .into_iter()
             .try_for_each(|name| write(name, format!("0 {NOBODYS} {RANGE}\n"))),
+        Ids::Mounts => ["uid_map", "gid_map"].into_iter().try_for_each(|name| {
+            write(name, format!("0 {NOBODYS} {RANGE}\n{PINNED_OWNER} {PINNED_OWNER} 1\n"))
+        }),
     }
 }
 

@@ -49,7 +49,9 @@ pub mod probe;
 pub mod seccomp;
 pub mod server;
 pub mod shims;
+pub(crate) mod working_folder;
 pub mod world_folder;
+pub(crate) mod world_storage;
 
 use std::path::PathBuf;
 

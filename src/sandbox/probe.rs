@@ -1,5 +1,6 @@
-//! What this machine allows, found out by doing it: each probe runs in a child of its own (`terrarium probe NAME`), for
-//! some systems allow the unshare and refuse the mount.
+//! Finds out what the host allows by trying it. Each probe runs in its own child process
+//! (`terrarium probe NAME`), because some systems allow creating a namespace but refuse to mount in
+//! it.
 
 use std::fs;
 use std::path::Path;
@@ -13,29 +14,53 @@ use super::{
     Error, Result, While, code_of, id_map, id_map::Ids, is_host_root, own_exe, private_root,
 };
 
-/// What can be probed, in the order in which one needs the other.
+/// The probes, ordered so that each depends only on earlier ones.
 pub const PROBES: &[&str] = &["userns", "mounts", "pidns", "netns", "overlay", "fuse"];
 
-/// What is likely to forbid user namespaces here, as `doctor-cause-…` tells it.
+/// Returns the likely reason why namespaces are refused, as the suffix of a `doctor-cause-…`
+/// message.
 pub fn what_forbids() -> &'static str {
-    let says =
-        |path: &str, value: &str| fs::read_to_string(path).is_ok_and(|text| text.trim() == value);
-    if says("/proc/sys/user/max_user_namespaces", "0") {
-        "max" // Red Hat's old default, hardening guides
-    } else if says("/proc/sys/kernel/unprivileged_userns_clone", "0") {
-        "clone" // Debian, hardened kernels
-    } else if says("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1") {
-        "apparmor" // Ubuntu ≥ 23.10
-    } else if fs::read_to_string("/proc/self/status")
-        .is_ok_and(|status| status.contains("Seccomp:\t2"))
-    {
-        "seccomp" // most likely a container's
+    likely_cause(|path| fs::read_to_string(path).ok(), "")
+}
+
+/// Like [`what_forbids`], but also considers the error of the probe that failed.
+pub(crate) fn cause_of(reason: &str) -> &'static str {
+    likely_cause(|path| fs::read_to_string(path).ok(), reason)
+}
+
+fn likely_cause(read: impl Fn(&str) -> Option<String>, reason: &str) -> &'static str {
+    let is = |path: &str, value: &str| read(path).is_some_and(|text| text.trim() == value);
+    let failed_with = |codes: [&str; 2]| codes.iter().any(|code| reason.contains(code));
+    let is_filtered =
+        read("/proc/self/status").is_some_and(|status| status.contains("Seccomp:\t2"));
+    let in_container = ["/.dockerenv", "/run/.containerenv"].into_iter().any(|p| read(p).is_some());
+    // Ubuntu 23.10 and later allow the namespace, but deny mounting in it with EACCES.
+    let has_apparmor = is("/sys/module/apparmor/parameters/enabled", "Y");
+    let is_confined = is("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1")
+        || (has_apparmor && failed_with(["EACCES", "os error 13"]));
+    if failed_with(["EAGAIN", "os error 11"]) {
+        "processes"
+    } else if is("/proc/sys/user/max_user_namespaces", "0") {
+        "max" // Red Hat's old default, and hardening guides
+    } else if is("/proc/sys/kernel/unprivileged_userns_clone", "0") {
+        "clone" // Debian and hardened kernels
+    } else if is_confined && !in_container {
+        "apparmor"
+    } else if is_filtered || in_container {
+        "seccomp"
     } else {
         "refused"
     }
 }
 
-/// Runs one probe in a child; gives what it said.
+/// Returns true if the kernel has mount_setattr(2), the newest call that a world needs.
+pub(crate) fn has_mount_setattr() -> bool {
+    // SAFETY: the arguments are invalid, so the call fails without using any of them.
+    let result = unsafe { libc::syscall(libc::SYS_mount_setattr, -1, 0, 0, 0, 0) };
+    nix::errno::Errno::result(result) != Err(nix::errno::Errno::ENOSYS)
+}
+
+/// Runs one probe in a child process and returns its output.
 pub fn in_child(name: &str) -> Result<String> {
     let output = Command::new(own_exe()?)
         .args(["probe", name])
@@ -46,7 +71,7 @@ pub fn in_child(name: &str) -> Result<String> {
     if output.status.success() { Ok(said(&output.stdout)) } else { Err(Error::new(name, reason())) }
 }
 
-/// Why this machine refuses the namespaces that a world is made of; nothing if it does not.
+/// Returns why the host refuses the namespaces that a world needs, or `None` if it allows them.
 pub fn namespaces_refused() -> Option<String> {
     ["userns", "mounts", "pidns", "netns"]
         .into_iter()
@@ -54,7 +79,8 @@ pub fn namespaces_refused() -> Option<String> {
         .map(|e| e.reason)
 }
 
-/// Does one thing for real, in namespaces; gives the exit code. Why it fails is told on standard error.
+/// Runs one probe in new namespaces. Returns the exit code, and prints any failure on standard
+/// error.
 pub fn run(name: &str) -> Result<u8> {
     let with_mounts = CloneFlags::CLONE_NEWNS;
     let (spaces, probe): (_, fn() -> Result<()>) = match name {
@@ -67,7 +93,7 @@ pub fn run(name: &str) -> Result<u8> {
         _ => {
             return Err(Error::new(
                 format!("probe {name}"),
-                format!("there are {}", PROBES.join(" ")),
+                format!("the probes are {}", PROBES.join(" ")),
             ));
         }
     };
@@ -81,7 +107,7 @@ pub fn run(name: &str) -> Result<u8> {
     .map(code_of)
 }
 
-/// Tells how many ids there are.
+/// Prints the number of mapped user ids.
 fn userns() -> Result<()> {
     let map = fs::read_to_string("/proc/self/uid_map").when(|| "reading the id map")?;
     let ids: u64 =
@@ -90,7 +116,7 @@ fn userns() -> Result<()> {
     Ok(())
 }
 
-/// A tmpfs on /tmp to try things on.
+/// Mounts a scratch tmpfs on /tmp.
 fn scratch() -> Result<&'static Path> {
     let scratch = Path::new("/tmp");
     let none = None::<&str>;
@@ -111,13 +137,7 @@ fn mounts() -> Result<()> {
 }
 
 fn pidns() -> Result<()> {
-    let refused = |_| {
-        Error::new(
-            "mounting /proc in a pid namespace",
-            "refused; parts of this /proc may be covered",
-        )
-    };
-    private_root::mount_proc(Path::new("/proc")).map_err(refused)
+    private_root::mount_proc(Path::new("/proc"))
 }
 
 fn netns() -> Result<()> {
@@ -155,4 +175,26 @@ fn fuse() -> Result<()> {
     let options = format!("fd={},rootmode=40000,user_id=0,group_id=0", device.as_raw_fd());
     mount(Some("probe"), &to, Some("fuse"), MsFlags::empty(), Some(options.as_str()))
         .when(|| "mounting FUSE")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::likely_cause;
+
+    #[test]
+    fn a_denied_mount_is_attributed_to_the_right_mechanism() {
+        let ubuntu = ("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1\n");
+        let apparmor = ("/sys/module/apparmor/parameters/enabled", "Y\n");
+        let denied = "making mounts private: EACCES: Permission denied";
+        for (files, reason, cause) in [
+            (&[ubuntu, apparmor][..], denied, "apparmor"),
+            (&[apparmor], denied, "apparmor"),
+            (&[apparmor], "mounting a tmpfs: ENODEV", "refused"),
+            (&[ubuntu, apparmor, ("/.dockerenv", "")], denied, "seccomp"),
+            (&[], denied, "refused"),
+        ] {
+            let read = |path: &str| files.iter().find(|f| f.0 == path).map(|f| f.1.to_owned());
+            assert_eq!(likely_cause(read, reason), cause, "{files:?}");
+        }
+    }
 }

@@ -1,16 +1,18 @@
-//! What nobody inside may ask the kernel for (seccomp(2)): a few requests that reach around namespaces.
+//! The seccomp filter, which blocks the few system calls that namespaces do not contain:
 //!
-//! * typing into the terminal that `run` was started on (`TIOCSTI`, `TIOCLINUX`): the shell outside would obey; keeping that
-//!   terminal for oneself (`TIOCEXCL`), making it no terminal any more (`TIOCSETD`); the keys of a text console (ioctl_console(2));
-//! * the keys of the login outside (add_key(2), keyctl(2), request_key(2)): they belong to a user, not to a namespace;
-//! * sockets to the machine that this one runs on (vsock(7)) and to its modem (`AF_QIPCRTR`): they belong to no network namespace;
-//! * set-user-id and set-group-id bits: a program that has one, left in the working folder, would run as its owner for everybody
-//!   outside who ever comes there.
+//! * ioctls that type into the user's terminal (`TIOCSTI`, `TIOCLINUX`), lock it (`TIOCEXCL`) or
+//!   change its line discipline (`TIOCSETD`), and those of a text console (ioctl_console(2));
+//! * the key management calls, because keyrings belong to a user and not to a namespace;
+//! * `AF_VSOCK` and `AF_QIPCRTR` sockets, which reach the hypervisor or a modem from any network
+//!   namespace;
+//! * setting the setuid or setgid bit, because such a program in the working folder would run as
+//!   its owner for every other user of the host.
 //!
-//! A filter sees numbers, not what pointers lead to: so calls that take the same requests in memory (openat2(2), io_uring(7)) are
-//! answered as by a kernel that has none of them, and so is every call of another instruction set than the program's own.
+//! A filter cannot follow pointers. Calls that pass these requests in memory (openat2(2),
+//! io_uring(7)) therefore fail with `ENOSYS`, and so do all calls from another instruction set.
 //!
-//! Every door into the world puts it on: [`super::init`] and [`super::enter`]. Inside, it cannot be taken off.
+//! Both entry points, [`super::init`] and [`super::enter`], install the filter. It cannot be
+//! removed.
 
 use std::mem::offset_of;
 
@@ -23,17 +25,20 @@ use nix::errno::Errno;
 use super::{Result, While};
 
 #[cfg(target_arch = "x86_64")]
-const OWN: u32 = 0xC000_003E;
+const ARCH: u32 = 0xC000_003E;
 #[cfg(target_arch = "aarch64")]
-const OWN: u32 = 0xC000_00B7;
-/// Calls of the x32 instruction set have this bit; elsewhere no number is as high.
+const ARCH: u32 = 0xC000_00B7;
+/// The bit that marks x32 system calls. No call number on another architecture is this high.
 const FOREIGN: u32 = 0x4000_0000;
 
-/// What the requests to a console begin with: those of its keyboard and fonts, and those that change between its screens.
+/// The number of fchmodat2(2) on every architecture. The `libc` crate lacks it on aarch64.
+const SYS_FCHMODAT2: i64 = 452;
+
+/// The high bytes of the console ioctls: keyboard and fonts, and switching virtual terminals.
 const CONSOLE: [u32; 2] = [0x4B00, 0x5600];
-/// Calls refused as a whole.
+/// Calls that are always refused.
 const KEYS: &[i64] = &[libc::SYS_add_key, libc::SYS_keyctl, libc::SYS_request_key];
-/// Calls that give a file its mode, and which argument that is.
+/// Calls that set a file's mode, with the index of the mode argument.
 const MODES: &[(i64, usize)] = &[
     #[cfg(target_arch = "x86_64")]
     (libc::SYS_chmod, 1),
@@ -43,40 +48,41 @@ const MODES: &[(i64, usize)] = &[
     (libc::SYS_mknod, 1),
     (libc::SYS_fchmod, 1),
     (libc::SYS_fchmodat, 2),
-    (libc::SYS_fchmodat2, 2),
+    (SYS_FCHMODAT2, 2),
     (libc::SYS_mknodat, 2),
 ];
-/// Calls that do so if they make the file: which argument has the flags; the next is the mode.
+/// Calls that set a mode if they create the file, with the index of the flags argument. The mode is
+/// the next argument.
 const OPENS: &[(i64, usize)] = &[
     #[cfg(target_arch = "x86_64")]
     (libc::SYS_open, 1),
     (libc::SYS_openat, 2),
 ];
 const SET_ID: u32 = libc::S_ISUID | libc::S_ISGID;
-const MAKES: u32 = (libc::O_CREAT | libc::O_TMPFILE & !libc::O_DIRECTORY).cast_unsigned();
+const CREATES: u32 = (libc::O_CREAT | libc::O_TMPFILE & !libc::O_DIRECTORY).cast_unsigned();
 
 const REFUSED: u32 = libc::SECCOMP_RET_ERRNO | libc::EPERM.cast_unsigned();
 const ABSENT: u32 = libc::SECCOMP_RET_ERRNO | libc::ENOSYS.cast_unsigned();
 
-/// Puts the filter on this process and all that it starts. Needs `CAP_SYS_ADMIN` in the world.
+/// Installs the filter for this process and its descendants. Needs `CAP_SYS_ADMIN` in the world.
 pub fn put_on() -> Result<()> {
     let mut lines = program();
     let program = libc::sock_fprog {
         len: u16::try_from(lines.len()).unwrap_or(u16::MAX),
         filter: lines.as_mut_ptr(),
     };
-    // SAFETY: the program and its lines live until after the call, which copies them.
+    // SAFETY: the program and its instructions outlive the call, which copies them.
     let done = unsafe {
         libc::syscall(libc::SYS_seccomp, libc::SECCOMP_SET_MODE_FILTER, 0, &raw const program)
     };
-    Errno::result(done).when(|| "putting on the filter of system calls").map(drop)
+    Errno::result(done).when(|| "installing the seccomp filter").map(drop)
 }
 
 fn program() -> Vec<sock_filter> {
     let number = load(offset_of!(seccomp_data, nr));
     let mut lines = vec![load(offset_of!(seccomp_data, arch))];
     lines.extend([
-        jump(BPF_JEQ, OWN, 1, 0),
+        jump(BPF_JEQ, ARCH, 1, 0),
         answer(ABSENT),
         number,
         jump(BPF_JGE, FOREIGN, 0, 1),
@@ -110,7 +116,7 @@ fn program() -> Vec<sock_filter> {
     let has_bits = |mode: usize| [argument(mode), jump(BPF_JSET, SET_ID, 0, 1), answer(REFUSED)];
     MODES.iter().for_each(|(call, mode)| lines.extend(when(*call, has_bits(*mode).to_vec())));
     for (call, flags) in OPENS {
-        let mut body = vec![argument(*flags), jump(BPF_JSET, MAKES, 0, 3)];
+        let mut body = vec![argument(*flags), jump(BPF_JSET, CREATES, 0, 3)];
         body.extend(has_bits(flags + 1));
         lines.extend(when(*call, body));
     }
@@ -118,7 +124,7 @@ fn program() -> Vec<sock_filter> {
     lines
 }
 
-/// These lines for one call alone, which is allowed at their end.
+/// Runs `body` only for this system call, and allows the call if `body` does not refuse it.
 fn when(call: i64, body: Vec<sock_filter>) -> Vec<sock_filter> {
     let past = u8::try_from(body.len() + 1).unwrap_or(u8::MAX);
     let only = jump(BPF_JEQ, low(call), 0, past);
@@ -129,7 +135,7 @@ fn low(number: i64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 
-/// The low half of an argument: modes, flags and terminal requests have no more.
+/// Loads the low 32 bits of an argument, which is all that modes, flags and ioctl numbers use.
 fn argument(index: usize) -> sock_filter {
     load(offset_of!(seccomp_data, args) + 8 * index)
 }
@@ -138,7 +144,7 @@ fn load(offset: usize) -> sock_filter {
     line(BPF_LD | BPF_W | BPF_ABS, u32::try_from(offset).unwrap_or(0), 0, 0)
 }
 
-/// Skips so many lines if the comparison holds, or if it does not.
+/// Skips `holds` instructions if the comparison is true, and `fails` instructions otherwise.
 fn jump(comparison: u32, with: u32, holds: u8, fails: u8) -> sock_filter {
     line(BPF_JMP | comparison | BPF_K, with, holds, fails)
 }

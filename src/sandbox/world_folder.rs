@@ -1,20 +1,23 @@
-//! Where worlds live on disk: `$XDG_STATE_HOME/terrarium/worlds/NAME/`.
+//! Where a world is stored: `$XDG_STATE_HOME/terrarium/worlds/NAME/`, or a local folder if that
+//! file system cannot hold a world (see `world_storage`).
 //!
 //! ```text
+//! format          the format version
 //! lock            held (flock) by the outermost process while the world runs
 //! keeper.sock     the keeper's socket
-//! work            the path of the machine's folder that the world writes to
-//! root/           mount point of the private root; always empty from outside
-//! host/           instead of all below: the keeper's, where the world runs on the host itself
-//! disk/           what outlives the world, a folder for each place inside: keeper/ lxc/ data/ mnt/ srv/ home/ glusterd/;
-//!                 and layers/, what it changed of the host's /etc and /var
+//! work            the path of the host folder that the world can write to
+//! root/           the mount point of the private root; always empty from outside
+//! host/           replaces disk/ if the world runs directly on the host
+//! disk/           persistent data: keeper/ lxc/ data/ mnt/ srv/ home/ glusterd/,
+//!                 and layers/ with the world's changes to /etc and /var
 //! ```
 //!
-//! **Inside, each folder of `disk` is seen at a place of its own, and nothing else.** So whoever is inside cannot write any name
-//! that a later start goes by: not the lock, not the socket, not the folders themselves. What lies *in* the folders is the world's,
-//! and the program reads and writes there from inside only.
+//! **The world sees only the folders in `disk`, each at its own mount point.** It therefore cannot
+//! replace any name that a later start relies on: the lock, the socket or those folders. Their
+//! contents belong to the world, and the program accesses them only from inside.
 //!
-//! A world that is gone but left its folder (`kill -9`, power cut) is recognised by its free lock; a start heals it.
+//! If a temporary world leaves its folder behind (`kill -9`, power failure), its lock is free, and
+//! the next start removes the folder.
 
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -28,13 +31,15 @@ use std::time::SystemTime;
 use nix::fcntl::{Flock, FlockArg};
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, UnixAddr, bind, socket};
 
-use super::{Error, Result, While};
+use super::{Error, Result, While, world_storage};
+use crate::files::stored;
+use crate::i18n::Message;
 use crate::world::state_folder;
 
-/// How a lock is taken: at once or not at all.
+/// Takes an exclusive lock, or fails without waiting.
 const TAKE: FlockArg = FlockArg::LockExclusiveNonblock;
 
-/// Worlds made by `run` for one command; their folders go when it ends. The prefix of their names.
+/// The name prefix of temporary worlds, which `run` creates for one command and then removes.
 pub const PASSING: &str = "run-";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,50 +48,47 @@ pub struct Place {
     pub dir: PathBuf,
 }
 
-/// The folder of everything that the program keeps.
+/// Returns the folder that holds all of the user's state.
 pub fn state_dir() -> Result<PathBuf> {
-    state_folder::folder().ok_or_else(|| {
-        Error::new("finding the state directory", "set HOME or XDG_STATE_HOME to a full path")
-    })
+    state_folder::folder().ok_or_else(|| Error::new("HOME", Message::new("world-no-home")))
 }
 
-/// Every world that has a folder, by name.
+/// Returns every stored world, sorted by name.
 pub fn all() -> Result<Vec<Place>> {
-    let worlds = state_dir()?.join("worlds");
-    let names = fs::read_dir(worlds)
-        .into_iter()
-        .flatten()
-        .filter_map(|e| e.ok()?.file_name().into_string().ok());
-    let mut places = names
-        .filter(|name| !name.starts_with('.'))
-        .map(|name| Place::of(&name))
-        .collect::<Result<Vec<_>>>()?;
-    places.sort_by(|a, b| a.name.cmp(&b.name));
-    Ok(places)
+    Ok(stored_in(&state_dir()?))
 }
 
-/// The worlds of lectures: they are kept apart, with a progress of their own.
+/// Returns the worlds of lectures, which are stored separately with their own progress.
 pub fn of_lectures() -> Result<Vec<Place>> {
-    let worlds = state_dir()?.join("demo/terrarium/worlds");
-    let worlds = fs::read_dir(worlds).into_iter().flatten().flatten();
-    Ok(worlds
-        .map(|entry| Place { dir: entry.path(), name: entry.file_name().to_string_lossy().into() })
-        .collect())
+    Ok(stored_in(&state_dir()?.join("demo/terrarium")))
+}
+
+fn stored_in(state: &Path) -> Vec<Place> {
+    let entries =
+        world_storage::stores(state).into_iter().flat_map(fs::read_dir).flatten().flatten();
+    let place = |entry: fs::DirEntry| {
+        Some(Place { name: entry.file_name().into_string().ok()?, dir: entry.path() })
+    };
+    let mut places: Vec<Place> =
+        entries.filter_map(place).filter(|place| !place.name.starts_with('.')).collect();
+    places.sort_by(|a, b| a.name.cmp(&b.name));
+    places
 }
 
 impl Place {
     pub fn of(name: &str) -> Result<Self> {
         let fits = |c: char| c.is_alphanumeric() || "-_.".contains(c);
         if name.is_empty() || name.starts_with('.') || name.len() > 64 || !name.chars().all(fits) {
-            return Err(Error::new(
-                format!("world name {name:?}"),
-                "use letters, digits, - and _, at most 64",
-            ));
+            return Err(Error::new(format!("{name:?}"), Message::new("world-bad-name")));
         }
-        Ok(Self { name: name.into(), dir: state_dir()?.join("worlds").join(name) })
+        let state = state_dir()?;
+        let existing =
+            world_storage::stores(&state).into_iter().find(|store| store.join(name).is_dir());
+        let store = existing.unwrap_or_else(|| world_storage::store_for_new_worlds(&state).0);
+        Ok(Self { name: name.into(), dir: store.join(name) })
     }
 
-    /// Whether it was made for one command and goes with it.
+    /// Returns true for a temporary world.
     pub fn is_passing(&self) -> bool {
         self.name.starts_with(PASSING)
     }
@@ -95,20 +97,21 @@ impl Place {
         self.dir.join("keeper.sock")
     }
 
-    /// The folders that are seen inside.
+    /// Returns the parent of the folders that the world sees.
     pub fn disk(&self) -> PathBuf {
         self.dir.join("disk")
     }
 
-    /// Makes the keeper's folder for a world on the host itself. It is none that was ever seen inside: what a keeper finds in its
-    /// folder it begins again.
+    /// Creates the keeper's folder for a world that runs directly on the host. No sandboxed world
+    /// may ever have seen this folder, because a keeper restarts the processes that it finds
+    /// recorded there.
     pub fn on_host(&self) -> Result<PathBuf> {
         let own = self.dir.join("host");
-        fs::create_dir_all(own.join("log")).when(|| format!("making {}", own.display()))?;
+        fs::create_dir_all(own.join("log")).when(|| format!("creating {}", own.display()))?;
         Ok(own)
     }
 
-    /// The machine's folder that the world, as it runs, writes to.
+    /// Returns the host folder that the running world can write to.
     pub fn work(&self) -> Option<PathBuf> {
         fs::read(self.dir.join("work"))
             .ok()
@@ -116,21 +119,21 @@ impl Place {
             .map(|path| OsString::from_vec(path).into())
     }
 
-    /// Writes down which folder that is.
+    /// Records the host folder that the world can write to.
     pub fn remember_work(&self, work: Option<&Path>) -> Result<()> {
         let path = work.map_or(&b""[..], |work| work.as_os_str().as_bytes());
         fs::write(self.dir.join("work"), path)
-            .when(|| format!("writing down the folder of world {}", self.name))
+            .when(|| format!("recording the working folder of world {}", self.name))
     }
 
-    /// Makes the keeper's socket, for the keeper to listen on: until it does, nobody can connect, and whoever does is told the
-    /// keeper's process id.
+    /// Creates the keeper's socket without listening on it. The keeper calls listen(2), so that
+    /// clients get its PID from the peer credentials.
     pub fn make_socket(&self) -> Result<OwnedFd> {
-        let making = || format!("making {}", self.socket().display());
+        let making = || format!("creating {}", self.socket().display());
         let _ = fs::remove_file(self.socket());
         let socket = socket(AddressFamily::Unix, SockType::Stream, SockFlag::SOCK_CLOEXEC, None)
             .when(making)?;
-        let dir = File::open(&self.dir).when(making)?; // a name by way of it is never too long for an address
+        let dir = File::open(&self.dir).when(making)?; // a path through the descriptor always fits in a socket address
         let name = format!("/proc/self/fd/{}/keeper.sock", dir.as_raw_fd());
         UnixAddr::new(name.as_str())
             .and_then(|address| bind(socket.as_raw_fd(), &address))
@@ -138,44 +141,44 @@ impl Place {
         Ok(socket)
     }
 
-    /// Makes the folder and takes its lock, which lasts as long as the returned value.
+    /// Creates the folder and takes its lock, which is held until the returned value is dropped.
     pub fn claim(&self) -> Result<Flock<File>> {
         let lock = self.lock()?;
-        // Nobody else may come near what lies in a world: root of a container can leave set-user-id programs there.
+        stored::mark_folder(&self.dir).when(|| self.name.clone())?;
+        // Other users must not reach a world's files, because a container's root can leave setuid
+        // programs.
         let (state, own) = (state_dir()?, fs::Permissions::from_mode(0o700));
-        fs::set_permissions(&state, own)
-            .when(|| format!("closing {} to others", state.display()))?;
+        fs::set_permissions(&state, own).when(|| format!("making {} private", state.display()))?;
         fs::create_dir_all(self.dir.join("root"))
-            .when(|| format!("making {}/root", self.dir.display()))?;
-        // What a world for one command changes of /etc and /var lies in memory.
+            .when(|| format!("creating {}/root", self.dir.display()))?;
+        // A temporary world keeps its changes to /etc and /var in memory.
         let layers = ["layers", "glusterd"].into_iter().filter(|_| !self.is_passing());
         for name in layers.chain(["keeper", "lxc", "data", "mnt", "srv", "home"]) {
             let path = self.disk().join(name);
-            fs::create_dir_all(&path).when(|| format!("making {}", path.display()))?;
+            fs::create_dir_all(&path).when(|| format!("creating {}", path.display()))?;
         }
         Ok(lock)
     }
 
-    /// Takes the lock of a folder that may not be there yet, while others look for what dead worlds have left: a lock that is
-    /// free is a dead world's, so a new one appears under its name already taken. Whoever removes a folder may still be
-    /// faster than one of these steps; then they are done again.
+    /// Takes the lock, creating the folder if necessary. Other processes treat a free lock as a
+    /// dead world, so a new lock file is locked before it gets its name. If another process removes
+    /// the folder in between, the steps are repeated.
     fn lock(&self) -> Result<Flock<File>> {
         let path = self.dir.join("lock");
         loop {
-            fs::create_dir_all(&self.dir).when(|| format!("making {}", self.dir.display()))?;
+            fs::create_dir_all(&self.dir).when(|| format!("creating {}", self.dir.display()))?;
             match self.new_lock(&path) {
                 Ok(lock) => return Ok(lock),
                 Err(e) if e.kind() == io::ErrorKind::NotFound => continue,
                 Err(e) if e.kind() == io::ErrorKind::AlreadyExists => {}
-                Err(e) => return Err(e).when(|| format!("making {}", path.display())),
+                Err(e) => return Err(e).when(|| format!("creating {}", path.display())),
             }
-            let Ok(file) = File::open(&path) else { continue };
+            let file = match open_lock(&path) {
+                Err(e) if e.kind() == io::ErrorKind::NotFound => continue,
+                other => other.when(|| path.display().to_string())?,
+            };
             let lock = Flock::lock(file, TAKE).map_err(|_| {
-                let try_this = format!(
-                    "it runs; `terrarium enter --world {0}` joins it, `terrarium worlds stop {0}` ends it",
-                    self.name
-                );
-                Error::new(format!("world {}", self.name), try_this)
+                Error::new(&self.name, Message::new("world-running").with("name", &self.name))
             })?;
             if is_at(&lock, &path) {
                 return Ok(lock);
@@ -187,11 +190,13 @@ impl Place {
         let own = self.dir.join(format!("lock.{}", std::process::id()));
         let lock = Flock::lock(File::create(&own)?, TAKE).map_err(|(_, e)| e)?;
         let linked = fs::hard_link(&own, path);
-        fs::remove_file(&own)?;
+        // On NFS, removing an open file leaves a hidden entry, so move it out of the folder first.
+        let moved = self.dir.with_file_name(format!(".{}.new.{}", self.name, std::process::id()));
+        fs::rename(&own, &moved).and_then(|()| fs::remove_file(&moved))?;
         linked.map(|()| lock)
     }
 
-    /// Whether the world runs: somebody holds its lock.
+    /// Returns true if a process holds the world's lock.
     pub fn is_running(&self) -> bool {
         let Ok(file) = File::open(self.dir.join("lock")) else { return false };
         Flock::lock(file, FlockArg::LockSharedNonblock).is_err()
@@ -204,19 +209,17 @@ impl Place {
             .ok()
     }
 
-    /// Removes a world that does not run.
+    /// Removes a world that is not running.
     pub fn remove_kept(&self) -> Result<()> {
         if !self.dir.is_dir() {
-            return Err(Error::new(
-                format!("world {}", self.name),
-                "there is none; `terrarium worlds` lists them",
-            ));
+            return Err(Error::new(&self.name, Message::new("world-unknown")));
         }
         let _lock = self.lock()?;
         self.remove()
     }
 
-    /// Removes the world's folder, the lock last: a folder without one is nobody's. Files of mapped ids are removed as their owner.
+    /// Removes the world's folder. The lock goes last, because a folder without one has no owner.
+    /// Files that belong to mapped ids are removed as their owner.
     pub fn remove(&self) -> Result<()> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().filter_map(io::Result::ok);
         for entry in entries.filter(|entry| entry.file_name() != "lock") {
@@ -225,29 +228,51 @@ impl Place {
                 _ => drop(fs::remove_file(entry.path())),
             }
         }
-        super::id_map::remove_as_owner(&self.dir)
+        // NFS keeps a hidden entry for a removed file that is still open, so the folder would not
+        // be empty. Move the lock out of the folder before removing it.
+        let moved = self.dir.with_file_name(format!(".{}.lock.{}", self.name, std::process::id()));
+        if fs::rename(self.dir.join("lock"), &moved).is_ok() {
+            let _ = fs::remove_file(moved);
+        }
+        match fs::remove_dir(&self.dir) {
+            // The guard has removed it already, or another process has just claimed the name.
+            Err(e)
+                if matches!(
+                    e.kind(),
+                    io::ErrorKind::NotFound | io::ErrorKind::DirectoryNotEmpty
+                ) =>
+            {
+                Ok(())
+            }
+            result => result.when(|| format!("removing {}", self.dir.display())),
+        }
     }
 
-    /// Removes the folder of a world that is dead: its lock can be had.
+    /// Removes the folder if the world is dead, that is, if its lock is free.
     fn heal(&self) {
-        match File::open(self.dir.join("lock")) {
+        match open_lock(&self.dir.join("lock")) {
             Ok(file) => {
                 if let Ok(_lock) = Flock::lock(file, TAKE) {
                     let _ = self.remove();
                 }
             }
-            Err(_) => drop(fs::remove_dir(&self.dir)), // just being made, or all but removed: only if it is empty
+            Err(_) => drop(fs::remove_dir(&self.dir)), // being created or removed; this succeeds only if it is empty
         }
     }
 }
 
-/// Whether a locked file is still the one of this path.
+/// Opens a lock file for writing, which NFS requires for an exclusive lock.
+fn open_lock(path: &Path) -> io::Result<File> {
+    File::options().read(true).write(true).open(path)
+}
+
+/// Returns true if `path` still names the locked file.
 fn is_at(lock: &Flock<File>, path: &Path) -> bool {
     let identity = |found: io::Result<fs::Metadata>| found.ok().map(|m| (m.dev(), m.ino()));
     identity(lock.metadata()).is_some_and(|own| identity(fs::metadata(path)) == Some(own))
 }
 
-/// Removes the folders and groups of worlds that `run` left behind when it was killed.
+/// Removes the folders and cgroups that `run` left behind when it was killed.
 pub fn heal() {
     super::cgroup::heal();
     all().unwrap_or_default().iter().filter(|place| place.is_passing()).for_each(Place::heal);

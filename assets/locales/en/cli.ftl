@@ -1,56 +1,87 @@
 # The commands run, enter, worlds and moment.
 
-open-elsewhere = open in another terminal. Go on there, or end it by `terrarium worlds stop { $world }`.
-moment-written = Written. It opens with: terrarium demo --from { $file }
-moment-holds =
-    It holds what happened, and what was typed.
-    Others look at it with: terrarium demo --from { $file }
-moment-exists = { $file } is there already: choose another name
-moment-inside = what is written here stays in the lab: press Esc m, which writes it into your own folder
-moment-damaged = A part of this file cannot be read: it is damaged, or from another version of Terrarium.
-inside-already = you are in a world already; `exit` leaves it
-run-mend-folder = all that is in it could be changed from inside; make a folder and start there: mkdir -p ~/homework; cd ~/homework
-run-sees = Whatever runs inside can read { $folder } with all keys and passwords in it.
-run-forgets = What you change in /etc and /var will be forgotten when this world ends: the file system of { $folder } cannot keep it. To keep it, set XDG_STATE_HOME to a folder on another file system, such as ext4.
-run-ended = The world has ended, with all that ran in it. This is your own machine again.
-run-given-away = Some files here now belong to a user of the world, and you cannot delete them. To have them back: terrarium run -- chown -hR root .
-run-hello = You are root in a world of its own. Only this folder is your machine's: { $folder }
-run-hello-passing = `lab help`: what you can do here. `exit`: end the world; nothing else is kept.
-run-hello-kept = `lab help`: what you can do here. `exit`: end the world; it is kept as { $name }.
-enter-hello-apart = You are root in the world { $name }. Nothing here is your machine's: no folder of it can be written.
-enter-hello = You are root in the world { $name }. Only this folder is your machine's: { $folder }
+# Folders that cannot be shared
+folder-refused = cannot share this folder, because { $why }; choose a subfolder or another folder, such as ~/homework
+folder-unreadable = it cannot be opened ({ $why })
+folder-not-a-folder = it is not a folder
+folder-system = it is a system folder
+folder-home = it is or contains a home folder
+folder-hidden = it is in a hidden folder of your home
+folder-on-path = it is on your PATH
+folder-has-mounts = it contains a mount point
+folder-has-state = Terrarium stores its own data there
+folder-open-to-others = you are root and other users can enter it
+folder-no-id-mapping = you are root and its file system does not support idmapped mounts
+
+# Opening and joining worlds
+world-no-home = no home folder was found; set HOME or XDG_STATE_HOME to an absolute path
+world-bad-name = a world name can have up to 64 letters, digits, hyphens and underscores
+world-running = this world is already running; join it with `terrarium enter --world { $name }`, or stop it with `terrarium worlds stop { $name }`
+world-unknown = there is no such world; `terrarium worlds` lists the saved ones
+worlds-stored-locally = the file system of { $state } cannot hold worlds, so they are stored on this machine in { $local }. Your progress and essays stay in { $state }.
+open-elsewhere = this lab is open in another terminal. Continue there, or stop it with `terrarium worlds stop { $world }`.
+inside-already = you are already inside a world; type `exit` to leave it
+run-private = the current folder is not shared, because { $why }. Starting in the world's own { $private }; to share a folder, use --write DIR.
+run-private-override = the current folder is not shared, because { $why }. Starting in the world's own { $private }; to share it anyway, use `--write .` (see --help for the risk).
+run-exposed = warning: other users can enter { $folder }, so a program that the world leaves there could give them root access.
+run-sees = Any program in the world can read { $folder }, including keys and passwords stored there.
+run-forgets = Changes to /etc and /var will be lost when this world ends, because the file system of { $folder } cannot store them. To keep them, set XDG_STATE_HOME to a folder on another file system, such as ext4.
+run-no-leader = no leader was elected within 30 s; the machine may be overloaded, so try again
+run-ended = The world and all its processes have ended. You are back on the host.
+run-given-away = Some files here now belong to a user that exists only in the world, so you cannot delete them. To take them back, run: terrarium run -- chown -hR root .
+run-hello = You are root in a private world. The only host folder that it can write to is { $folder }
+run-hello-private = You are root in a private world. It cannot write to any host folder.
+run-hello-passing = `lab help` lists the commands that control the world. `exit` ends it and discards its own files.
+run-hello-kept = `lab help` lists the commands that control the world. `exit` ends it and saves it as { $name }.
+enter-hello-apart = You are root in the world { $name }. It cannot write to any host folder.
+enter-hello = You are root in the world { $name }. The only host folder that it can write to is { $folder }
 enter-ended = The world { $name } has ended.
+enter-none = no world is running
+enter-none-advice = open one with `terrarium run` or `terrarium`
+enter-several = several worlds are running
+enter-several-advice = choose one with --world: { $names }
 worlds-runs = runs
-worlds-lecture = runs, for a lecture
+worlds-lecture = runs (lecture)
 worlds-kept = { $days ->
     [0] kept, last opened today
     [1] kept, last opened yesterday
-   *[other] kept, last opened { $days } days ago
-}
-worlds-none = No world is kept, and none runs.
-cli-about = A distributed system under glass, in your terminal.
-cli-commands = Commands (each has --help):
-cli-no-command = there is no command ‘{ $word }’; `terrarium --help` shows those there are
+    *[other] kept, last opened { $days } days ago
+    }
+worlds-none = There are no running or saved worlds.
 
+# Moment files
+moment-written = Saved. Open it with: terrarium demo --from { $file }
+moment-holds =
+    The file contains the events and the commands that you typed.
+    Anyone can open it with: terrarium demo --from { $file }
+moment-exists = { $file } already exists; choose another name
+moment-inside = a file saved here would stay inside the lab; press Esc m to save it on the host
+moment-damaged = Part of this file cannot be read. It is damaged or was written by another version of Terrarium.
+
+# Help
+cli-about = Run, watch and break a distributed system in your terminal.
+cli-commands = Commands (each accepts --help):
+cli-no-command = there is no command ‘{ $word }’; `terrarium --help` lists the commands
+cli-bench-moved = the benchmarks now run with `cargo bench` in a source checkout, for example `cargo bench --bench volume`
 help-run-examples =
     Examples:
-      terrarium run                                  a shell in a fresh world
+      terrarium run                                  a shell in a new world
       terrarium run --nodes 3 -- redis-cli -h n1 SET x 5
       terrarium run -- sh homework.sh
 
-    Inside, you are root over a private world: mounts, addresses and processes are its own and end with it. Of this machine you see its programs, the folders on PATH and those you name with --see, all read-only; the folder you are in is writable. The exit status is the command's own; 125 means that the world itself could not be made, 126 and 127 are as in env(1).
+    You are root in the world. Its mounts, addresses and processes are private and end with it. The host's programs, the folders on PATH and the --see folders are read-only. The current folder is writable if it is safe to share. The exit status is the command's, or 125 if the world could not be opened; 126 and 127 are as in env(1).
 help-moment-examples =
     Examples:
-      terrarium moment                      the world that runs, into terrarium-1.moment
-      terrarium moment why.moment           into this file
-      terrarium demo --from why.moment      look at it, here or on another machine
+      terrarium moment                      save to terrarium-1.moment
+      terrarium moment why.moment           save to this file
+      terrarium demo --from why.moment      replay it on any machine
 
-    The screen does it with Esc m; where you have gone back in time, the file ends with that moment. It is small, and holds what happened and was typed in that minute.
+    On the screen, press Esc m. If you have rewound, the file ends at that point. It contains the events and typed commands of that minute.
 help-worlds-examples =
     Examples:
-      terrarium worlds                     what is kept, and what runs
-      terrarium worlds stop mine           end it, whoever opened it; what is kept stays
-      terrarium worlds remove lab-volume   this one, with all that is in it
+      terrarium worlds                     list running and saved worlds
+      terrarium worlds stop mine           stop a world and keep its files
+      terrarium worlds remove lab-volume   delete a world and all its files
 help-enter-examples =
     Examples:
       terrarium enter                       a shell in the running world
