@@ -1,12 +1,12 @@
-//! What a passed step was judged from, so that anybody can judge it again.
+//! The inputs from which a passed step was judged, saved so that a grader can repeat the checks.
 //!
-//! A check is a function of three things: the world, the events of the step, and what the living world answers when the
-//! check asks it. The first two are values already. The answers are noted by a [`Witness`], a stage that stands between
-//! the checks and the world. [`Evidence`] holds all three, and with it the same checks look again, long after the world
-//! is gone and on another machine.
+//! A check is a function of three things: the world's state, the step's events, and the answers to
+//! the queries that the check sends to the running world. The first two are already values. A
+//! [`Witness`] sits between the checks and the world and records the third. [`Evidence`] holds all
+//! three, so the same checks can run later on another machine.
 //!
-//! Most events of a step are traffic: heartbeats, timers, the inner steps of a volume. They are left out where the checks
-//! come to the same results without them.
+//! Most events of a step are routine traffic: heartbeats, timers and a volume's internal steps.
+//! They are dropped if the checks pass without them.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -24,24 +24,24 @@ use crate::raft::RaftEvent;
 use crate::world::event::Link;
 use crate::world::{Command, Event, What, World};
 
-/// A page of the [`book`](super::sealed_log): a step that was passed.
+/// One record of the [evidence log](super::sealed_log): a passed step.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Page {
     pub lab: String,
     pub step: String,
-    /// The lab's, when it was passed.
+    /// The version of the lab in which the step was passed.
     #[serde(default)]
     pub edition: String,
     /// The seed that the lab's names and values came from.
     pub seed: u64,
-    /// What the student answered, how many hints were opened, when it was passed.
+    /// The student's answers and hints, and the time at which the step was passed.
     pub record: StepRecord,
-    /// What it was judged from.
+    /// The inputs of the checks.
     pub evidence: Evidence,
 }
 
 impl Page {
-    /// The step that was passed, with what `context` saw and `heard`.
+    /// Builds the record of a passed step from the checks' `context` and the answers they `heard`.
     pub fn of(
         context: &Context,
         heard: Heard,
@@ -60,38 +60,64 @@ impl Page {
             evidence,
         }
     }
+
+    /// Parses a record. Tries a strict parse first, because skipping unknown events is several
+    /// times slower and only records from other releases need it.
+    pub(crate) fn parse(json: &str) -> serde_json::Result<Self> {
+        #[derive(Deserialize)]
+        struct StrictEvidence {
+            start: Arc<World>,
+            events: Vec<Arc<Event>>,
+            heard: Heard,
+        }
+        #[derive(Deserialize)]
+        struct Strict {
+            lab: String,
+            step: String,
+            edition: String,
+            seed: u64,
+            record: StepRecord,
+            evidence: StrictEvidence,
+        }
+        let Ok(Strict { lab, step, edition, seed, record, evidence }) = serde_json::from_str(json)
+        else {
+            return serde_json::from_str(json);
+        };
+        let StrictEvidence { start, events, heard } = evidence;
+        Ok(Self { lab, step, edition, seed, record, evidence: Evidence { start, events, heard } })
+    }
 }
 
-/// What the living world answered.
+/// The running world's answers to the checks.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Heard {
-    /// Command → its value, or why there was none.
+    /// The value or error of each command, by the command's text.
     pub commands: BTreeMap<String, Result<Value, String>>,
-    /// Shell line → what it gave.
+    /// The result of each shell line, by the line.
     pub lines: BTreeMap<String, Result<Shelled, String>>,
 }
 
-/// What a step was judged from.
+/// The inputs from which a step was judged.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Evidence {
     /// The world when the step began.
     pub start: Arc<World>,
-    /// What happened since, oldest first.
+    /// The events since then, oldest first.
     #[serde(deserialize_with = "known")]
     pub events: Vec<Arc<Event>>,
-    /// What the checks were answered.
+    /// The answers to the checks' queries.
     pub heard: Heard,
 }
 
-/// The events without those of another version of the program, as a journal leaves them out.
+/// Deserialises events and skips those that this release does not know, as the journal does.
 fn known<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Arc<Event>>, D::Error> {
     let all = Vec::<Value>::deserialize(from)?;
     Ok(all.into_iter().filter_map(|event| serde_json::from_value(event).ok()).collect())
 }
 
 impl Evidence {
-    /// What `context` saw and `heard` when the step was passed, with the disks as they are after all of it.
+    /// Captures the evidence of a passed step, including the final contents of the disks.
     fn of(
         context: &Context,
         heard: Heard,
@@ -102,11 +128,11 @@ impl Evidence {
     ) -> Self {
         let start = Arc::new(bare(&context.start));
         read_disks(&context.stage, lab);
-        let told = |event: &Arc<Event>| {
+        let is_in_step = |event: &Arc<Event>| {
             event.seq <= context.world.seq || matches!(event.what, What::Disk(_))
         };
         let events =
-            context.stage.events_since(context.start.seq).into_iter().filter(told).collect();
+            context.stage.events_since(context.start.seq).into_iter().filter(is_in_step).collect();
         let all = Self { start, events, heard };
         let events = all.events.iter().filter(|event| !is_traffic(&event.what)).cloned().collect();
         let short = Self { events, ..all.clone() };
@@ -114,7 +140,7 @@ impl Evidence {
         if passes { short } else { all }
     }
 
-    /// What the step's checks find, looking at this alone.
+    /// Runs the step's checks on this evidence alone.
     pub fn judge(
         &self,
         lab: &Lab,
@@ -126,7 +152,7 @@ impl Evidence {
         step.checks.iter().map(|check| check.evaluate(&context)).collect()
     }
 
-    /// The world after so many events of the step.
+    /// Returns the world's state after the first `events` events of the step.
     pub fn after(&self, events: usize) -> World {
         let mut world = (*self.start).clone();
         self.events.iter().take(events).for_each(|event| world.apply(event));
@@ -152,20 +178,20 @@ impl Evidence {
     }
 }
 
-/// How long the events of a reading may take to come.
-const MOMENT: Duration = Duration::from_secs(5);
+/// How long to wait for the events of a disk scan.
+const SCAN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Has the disks read, if the lab's picture shows them, and waits until that is seen.
+/// If the lab's diagram shows disk contents, requests a disk scan and waits for its events.
 pub(super) fn read_disks(stage: &Arc<dyn Stage>, lab: &Lab) {
     let shows = lab.picture.is_some_and(|picture| picture != Picture::Cluster);
     let status = shows.then(|| stage.run(Command::Status));
     if let Some(read) = status.and_then(|status| status.ok()?["seq"].as_u64()) {
-        // It is told before the events have come.
-        stage.changed(read.saturating_sub(1), Instant::now() + MOMENT);
+        // The reply arrives before the events do.
+        stage.changed(read.saturating_sub(1), Instant::now() + SCAN_TIMEOUT);
     }
 }
 
-/// The world without what only a screen shows.
+/// Returns the world without the fields that only the screen uses.
 fn bare(world: &World) -> World {
     let mut bare = world.clone();
     (bare.recent, bare.output) = Default::default();
@@ -173,20 +199,20 @@ fn bare(world: &World) -> World {
     bare
 }
 
-/// What happened in the step, each event once and as `seen` would ask for it; for an author.
+/// Lists the step's last events for a lab author, in the form that a `seen` check matches.
 pub(super) fn happened(context: &Context) -> String {
-    let told = context
+    let notable = context
         .events
         .iter()
         .filter(|event| !is_traffic(&event.what) && !matches!(event.what, What::Disk(_)));
     let mut lines: Vec<_> =
-        told.filter_map(|event| serde_json::to_string(&event.what).ok()).collect();
+        notable.filter_map(|event| serde_json::to_string(&event.what).ok()).collect();
     lines.dedup();
     let last = lines.len().saturating_sub(12);
     if lines.is_empty() { "nothing".into() } else { format!("\n  {}", lines[last..].join("\n  ")) }
 }
 
-/// Whether an event is one of the thousands that say only that all goes on.
+/// Returns true for the frequent events that only show that the system is running.
 fn is_traffic(what: &What) -> bool {
     match what {
         What::Link(link) => !matches!(link, Link::Rule { .. }),
@@ -197,19 +223,19 @@ fn is_traffic(what: &What) -> bool {
     }
 }
 
-/// A stage that notes what the world behind it answers.
+/// A stage that records the answers of the stage that it wraps.
 pub struct Witness {
     stage: Arc<dyn Stage>,
     heard: Mutex<Heard>,
 }
 
 impl Witness {
-    /// A witness before this stage.
+    /// Wraps `stage`.
     pub fn of(stage: Arc<dyn Stage>) -> Arc<Self> {
         Arc::new(Self { stage, heard: Mutex::default() })
     }
 
-    /// What was answered so far.
+    /// Returns the answers recorded so far.
     pub fn heard(&self) -> Heard {
         self.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -258,14 +284,14 @@ impl Stage for Witness {
     }
 }
 
-/// A world that is over: it answers what it answered then, and nothing happens in it any more.
+/// A stage that replays recorded answers and produces no new events.
 struct Past {
     world: Arc<World>,
     events: Vec<Arc<Event>>,
     heard: Heard,
 }
 
-const NOT_ASKED: &str = "nobody asked this at the time";
+const NOT_ASKED: &str = "the evidence does not record this query";
 
 impl Stage for Past {
     fn run(&self, command: Command) -> Result<Value, String> {
@@ -303,9 +329,9 @@ impl Stage for Past {
 mod tests {
     use super::{Event, Evidence, What};
 
-    /// Homework that was done with another version counts: what is not known any more is left out.
+    /// Evidence from another release still counts: unknown events are skipped.
     #[test]
-    fn an_event_of_another_version_is_left_out() {
+    fn unknown_events_are_skipped() {
         let known = Event {
             seq: 2,
             id: "n1#2".into(),

@@ -1,83 +1,100 @@
-//! What stays of a student's work: which steps are passed, what was answered, how many hints it took.
+//! A student's saved work: which steps are passed, their answers, and the hints they opened.
 //!
-//! One JSON file a lab in the state directory (`$XDG_STATE_HOME/terrarium/progress`), written whole to a file beside it
-//! and renamed over the old one, so that a crash leaves the old or the new and nothing between. A file that cannot be
-//! read is set aside under a name of its own, with a notice; it is never overwritten. `student.json` says who the
-//! student is and holds the seed that names and values come from. What was passed stands in the [`sealed_log`], with its evidence;
-//! what a progress file says of it is for the screen alone.
+//! Each lab has one JSON file in `$XDG_STATE_HOME/terrarium/progress`, replaced atomically. These
+//! files only drive the screen. Points come from the evidence in the [`sealed_log`].
+//!
+//! A file that cannot be used is never overwritten. Opening a lab renames a damaged progress file
+//! and says so. A file from a newer release stays where it is, and nothing is saved.
+
+mod essay;
+mod student;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::essay::{ESSAY_LIMIT, essay_folder, read_essay};
+pub use self::student::{Student, introduce, seed_of, student};
+pub(crate) use self::student::{load_student, possible_seeds, tidy_number};
 use super::check::CheckResult;
 use super::check::question::Truths;
 use super::sealed_log;
 use super::text::Message;
+use crate::files::{FileError, Problem, stored};
+use crate::i18n::Message as Notice;
 use crate::world::state_folder;
 
-/// The version of the files' form.
+/// The value of [`Record::version`]. It is 1 in every release; the `format` field of the file is
+/// the format version.
 const VERSION: u32 = 1;
-/// Who the student is.
-const STUDENT: &str = "student.json";
+/// The size limit of a progress file, in bytes.
+const LIMIT: u64 = 16 << 20;
 
-/// How far a step is.
+/// The state of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// Not begun.
+    /// Not started.
     #[default]
     New,
     Begun,
-    /// Begun, and the machine shows how.
+    /// Started, and the program is demonstrating the solution.
     BeingShown,
     /// Passed by the student.
     Passed,
-    /// Done, but the machine showed how: it gives no points.
+    /// Completed by the program's demonstration, which earns no points.
     Shown,
 }
 
 impl State {
-    /// Whether the step need not be done again.
+    /// Returns true if the step does not need to be done again.
     pub fn is_done(self) -> bool {
         matches!(self, Self::Passed | Self::Shown)
     }
 
-    /// Whether the machine does it, or did: then nobody is asked anything.
+    /// Returns true if the program is demonstrating the step or has done so. The step's questions
+    /// are then not asked.
     pub fn is_shown(self) -> bool {
         matches!(self, Self::BeingShown | Self::Shown)
     }
 }
 
-/// What is known of one step.
+/// The saved state of one step.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct StepRecord {
-    /// How far it is.
+    /// Whether it is started or passed.
     pub state: State,
-    /// How often it was checked.
+    /// How many times it was checked.
     pub attempts: u32,
     /// How many hints were opened.
     pub hints: usize,
-    /// Whether the machine showed it before the student did it.
+    /// The indexes of the opened hints, in order. Empty in older records, where the first `hints`
+    /// were opened.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub opened_hints: Vec<usize>,
+    /// Whether the program demonstrated the step before the student passed it.
     pub was_shown: bool,
-    /// Question → what was answered.
+    /// The student's answers, by question id.
     pub answers: BTreeMap<String, Answered>,
-    /// Question → how it came out, with the evidence.
+    /// The actual outcomes with their evidence, by question id.
     pub truths: Truths,
-    /// The questions that had come out before the step was begun anew: nobody predicts them any more.
+    /// The questions whose outcome was visible before the step was restarted. Answers to them no
+    /// longer count as predictions.
     pub known: BTreeSet<String>,
-    /// Which of the step's commands were carried out, from 0.
+    /// The indexes of the step's commands that have been run.
     pub typed: BTreeSet<usize>,
-    /// When it began, its setup being done: the number and the wall time of the world's last event then.
+    /// The command that the student ran in place of a listed one, by the listed command's index.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub ran: BTreeMap<usize, String>,
+    /// The sequence number and wall time of the world's last event when the step's setup finished.
     pub begun: Option<(u64, u64)>,
-    /// That the world was closed in the middle of the step, and what of it did not come back.
+    /// Set if the world was closed during the step; says what could not be restored.
     pub returned: Option<Message>,
-    /// Selector (`leader`, `follower:2`) → the machine that it was when the step began.
+    /// The machine that each selector (`leader`, `follower:2`) referred to when the step began.
     pub names: BTreeMap<String, String>,
     /// What the checks found when the step was passed.
     pub found: Vec<CheckResult>,
@@ -86,14 +103,16 @@ pub struct StepRecord {
 }
 
 impl StepRecord {
-    /// The step begun anew: what one has seen of its solution stays known, and that one could do it without.
-    fn anew(&self) -> Self {
+    /// Returns the record of the restarted step. It remembers the hints, demonstrations and
+    /// outcomes that the student has seen, and whether they had passed.
+    fn restarted(&self) -> Self {
         let passed_at = self.passed_at.filter(|_| self.state != State::Shown);
         let was_shown = self.was_shown || (self.state.is_shown() && passed_at.is_none());
         let known = self.known.iter().chain(self.truths.keys()).cloned().collect();
         Self {
             attempts: self.attempts,
             hints: self.hints,
+            opened_hints: self.opened_hints.clone(),
             was_shown,
             passed_at,
             known,
@@ -105,107 +124,84 @@ impl StepRecord {
 /// An answer to a question.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answered {
-    /// The choice that counts now.
+    /// The current choice.
     pub choice: String,
-    /// What it took the place of since it could be seen, oldest first: the prediction, or an empty text where there was none.
+    /// Earlier choices, oldest first, that were replaced after the student acted or saw the
+    /// outcome. The first is the prediction, or empty if there was none.
     #[serde(default)]
     pub before: Vec<String>,
 }
 
-/// What is known of one lab.
+/// The saved state of one lab.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
-    /// The version of this form.
+    /// Always 1.
     pub version: u32,
     /// The lab's id.
     pub lab: String,
-    /// How often the lab was begun anew, from 1.
+    /// The number of this attempt, from 1. Restarting the lab increments it.
     pub attempt: u32,
-    /// The seed that its names and values come from, from its first step on.
+    /// The seed of the lab's names and values, fixed when the lab is first opened.
     pub seed: Option<u64>,
-    /// The step that the student is at.
+    /// The id of the current step.
     pub at: Option<String>,
-    /// Step → what is known.
+    /// The steps, by id.
     pub steps: BTreeMap<String, StepRecord>,
 }
 
-/// The progress in one lab, and where it is kept.
+/// The progress in one lab, together with the file that stores it.
 #[derive(Debug, Clone)]
 pub struct Progress {
-    /// What is known.
+    /// The saved state.
     pub record: Record,
     /// The student's seed.
     pub seed: u64,
-    /// Something that the student should read: a damaged file was set aside, or nothing can be saved.
+    /// A message for the student: a damaged file was renamed, or progress cannot be saved.
     pub notice: Option<String>,
-    path: PathBuf,
+    /// `None` if an unreadable file prevents saving.
+    path: Option<PathBuf>,
 }
 
-/// Who the student is.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Student {
-    /// What the student's names, values and faults come from.
-    pub seed: u64,
-    /// The number in the course; empty for somebody who has joined none.
-    pub number: String,
-    /// The name, as it stands on the report.
-    pub name: String,
-}
-
-impl Student {
-    /// Name and number, as far as they are known.
-    pub fn who(&self) -> String {
-        format!("{} {}", self.name, self.number).trim().into()
-    }
-}
-
-/// The seed of a number in a course, whose key may be written in capitals or not. The marker, who knows it, finds the same one.
-pub fn seed_of(key: &str, number: &str) -> u64 {
-    super::vars::mix(super::vars::mix(0, &key.to_lowercase()), number)
-}
-
-/// Where progress is kept; where there is no home, nowhere.
+/// Returns the folder that holds all progress. Without a home directory, the path does not exist.
 pub fn folder() -> PathBuf {
     state_folder::folder().unwrap_or_else(|| "/nonexistent".into()).join("progress")
 }
 
-/// The file of what the student tells about a lab in own words.
+/// Returns the path of the student's essay on a lab.
 pub fn words_file(lab: &str) -> PathBuf {
-    folder().join("words").join(format!("{lab}.md"))
+    essay_folder(&folder()).join(format!("{lab}.md"))
 }
 
-/// What the student tells about a lab: all of the file but the comments that ask for it.
+/// Returns the student's essay on a lab, or an empty string if it is missing or unreadable.
 pub fn words(lab: &str) -> String {
-    let text = std::fs::read_to_string(words_file(lab)).unwrap_or_default();
-    let mut pieces = text.split("<!--");
-    let first = pieces.next().unwrap_or_default();
-    let rest = pieces
-        .filter_map(|piece| piece.split_once("-->"))
-        .map(|(_, told)| told.trim_start_matches('\n'));
-    std::iter::once(first).chain(rest).collect::<String>().trim().into()
+    read_essay(&words_file(lab)).map(|essay| essay.text).unwrap_or_default()
 }
 
-/// The student: the one in the folder, or somebody new who is kept there.
-pub fn student(folder: &Path) -> Student {
-    if let Ok(Some(student)) = read(&folder.join(STUDENT)) {
-        return student;
+/// Returns the folder, within the progress folder, of the steps that were passed a second time.
+pub(crate) fn redo_folder(progress: &Path) -> PathBuf {
+    progress.join("redone")
+}
+
+fn record_file(folder: &Path, lab: &str) -> PathBuf {
+    folder.join(format!("{lab}.json"))
+}
+
+/// Reads the progress in a lab without changing any file. Returns `None` if it was never opened.
+pub(crate) fn read_record(folder: &Path, lab: &str) -> Result<Option<Record>, FileError> {
+    let path = record_file(folder, lab);
+    match stored::read::<Record>(&path, LIMIT)? {
+        Some(record) if record.version > VERSION => {
+            let (found, supported) = (record.version.into(), VERSION.into());
+            Err(FileError::new(&path, Problem::Newer { found, supported }))
+        }
+        record => Ok(record),
     }
-    let student = Student { seed: rand::random(), ..Student::default() };
-    // A student without a state directory has a new seed each time; the progress's own notice says so.
-    let _ = introduce(folder, &student);
-    student
 }
 
-/// Keeps who the student is. Labs that were begun keep their seed until they are begun anew.
-pub fn introduce(folder: &Path, student: &Student) -> io::Result<()> {
-    write(&folder.join(STUDENT), student)
-}
-
-/// How many steps of a lab the student has passed, without touching the files. Beginning anew takes none of them back.
+/// Returns how many steps of a lab the student has passed, including before a restart. Writes
+/// nothing.
 pub fn peek(folder: &Path, lab: &super::Lab) -> usize {
-    let record =
-        read::<Record>(&folder.join(format!("{}.json", lab.id))).ok().flatten().unwrap_or_default();
+    let record = read_record(folder, &lab.id).ok().flatten().unwrap_or_default();
     let passed = |step: &&super::Step| {
         record.steps.get(&step.id).is_some_and(|r| r.passed_at.is_some() && r.state != State::Shown)
     };
@@ -213,44 +209,60 @@ pub fn peek(folder: &Path, lab: &super::Lab) -> usize {
 }
 
 impl Progress {
-    /// The progress in the lab `lab`, kept in `folder`. Never fails: what is damaged is set aside, and what cannot be
-    /// kept is held in memory; the notice says so.
+    /// Opens the progress in `lab`. Never fails: if a file is unreadable or newer than this
+    /// release, the notice says so and the progress is kept in memory only.
     pub fn open(folder: &Path, lab: &str) -> Self {
-        let path = folder.join(format!("{lab}.json"));
-        let (record, notice) = match read::<Record>(&path) {
-            Ok(Some(record)) if record.version == VERSION => (record, None),
-            Ok(None) => (Record::default(), None),
-            Ok(Some(record)) => aside(&path, &format!("version {} is not known", record.version)),
-            Err(why) => aside(&path, &why.to_string()),
-        };
-        let seed = record.seed.unwrap_or_else(|| student(folder).seed);
-        let attempt = record.attempt.max(1);
-        Self {
-            record: Record {
-                version: VERSION,
-                lab: lab.into(),
-                attempt,
-                seed: Some(seed),
-                ..record
-            },
-            seed,
-            notice,
-            path,
-        }
+        Self::load(folder, lab).unwrap_or_else(|error| {
+            let record = read_record(folder, lab).ok().flatten().unwrap_or_default();
+            let notice = Notice::new("progress-not-saved").nested("why", error.message());
+            Self::new(lab, record, student(folder).seed, None, Some(notice))
+        })
     }
 
-    /// What is known of a step.
+    /// Opens the progress in `lab`, or returns the error that would prevent saving it. A damaged
+    /// progress file is renamed, and the notice says so.
+    pub(crate) fn load(folder: &Path, lab: &str) -> Result<Self, FileError> {
+        let seed = load_student(folder)?.seed;
+        let path = record_file(folder, lab);
+        let (record, notice) = match read_record(folder, lab) {
+            Ok(record) => (record.unwrap_or_default(), None),
+            Err(error @ FileError { problem: Problem::Damaged(_) | Problem::NotText, .. }) => {
+                (Record::default(), Some(set_aside(error)?))
+            }
+            Err(error) => return Err(error),
+        };
+        Ok(Self::new(lab, record, seed, Some(path), notice))
+    }
+
+    fn new(
+        lab: &str,
+        old: Record,
+        seed: u64,
+        path: Option<PathBuf>,
+        notice: Option<Notice>,
+    ) -> Self {
+        let (seed, attempt) = (old.seed.unwrap_or(seed), old.attempt.max(1));
+        let record = Record { version: VERSION, lab: lab.into(), attempt, seed: Some(seed), ..old };
+        Self { record, seed, notice: notice.map(|notice| notice.to_string()), path }
+    }
+
+    fn folder(&self) -> Option<&Path> {
+        self.path.as_deref()?.parent()
+    }
+
+    /// Returns the record of a step.
     pub fn step(&self, id: &str) -> StepRecord {
         self.record.steps.get(id).cloned().unwrap_or_default()
     }
 
-    /// Changes what is known of a step, and saves.
+    /// Changes the record of a step, and saves.
     pub fn note(&mut self, id: &str, change: impl FnOnce(&mut StepRecord)) {
         change(self.record.steps.entry(id.into()).or_default());
         self.save();
     }
 
-    /// Notes an answer. What was said before it stays once it can be seen, and a prediction as soon as the student has `acted`.
+    /// Records an answer. The previous choice is kept if the outcome is already visible, or if it
+    /// was a prediction and the student has `acted` since.
     pub fn answer(&mut self, step: &str, question: &str, choice: String, acted: bool) {
         self.note(step, |record| {
             let answered = record.answers.entry(question.into()).or_default();
@@ -263,86 +275,92 @@ impl Progress {
         });
     }
 
-    /// Begins a step anew.
+    /// Restarts a step.
     pub fn reset_step(&mut self, id: &str) {
-        self.note(id, |record| *record = record.anew());
+        self.note(id, |record| *record = record.restarted());
     }
 
-    /// Begins the lab anew under the next attempt's number. The old record stays beside the new one. With the values of a course
-    /// that was joined since, nothing is done yet.
+    /// Restarts the lab as a new attempt and archives the old record. If the student has joined a
+    /// course since, the lab gets the new seed and no step counts as passed.
     pub fn reset(&mut self) {
-        let _ = write(
-            &self.path.with_extension(format!("attempt-{}.json", self.record.attempt)),
-            &self.record,
-        );
+        if let Some(path) = &self.path {
+            let archive = path.with_extension(format!("attempt-{}.json", self.record.attempt));
+            let _ = write(&archive, &self.record);
+        }
         let before = self.seed;
-        self.seed = self.path.parent().map_or(before, |folder| student(folder).seed);
+        let student = self.folder().and_then(|folder| load_student(folder).ok());
+        self.seed = student.map_or(before, |student| student.seed);
         let (lab, attempt) = (self.record.lab.clone(), self.record.attempt + 1);
         let steps = self.record.steps.iter().filter(|_| before == self.seed);
-        let steps = steps.map(|(id, record)| (id.clone(), record.anew())).collect();
+        let steps = steps.map(|(id, record)| (id.clone(), record.restarted())).collect();
         self.record =
             Record { version: VERSION, lab, attempt, seed: Some(self.seed), at: None, steps };
         self.save();
     }
 
-    /// Writes a passed step into the book.
+    /// Appends a passed step to the evidence log.
     pub fn keep(&mut self, page: &impl Serialize) {
-        let Some(folder) = self.path.parent() else { return };
+        let Some(folder) = self.folder() else { return };
         if let Err(why) = sealed_log::append(folder, page) {
-            self.notice = Some(format!(
-                "the evidence of this step is not saved in {}: {why}",
-                folder.display()
-            ));
+            self.evidence_failed(&why);
         }
     }
 
-    /// Saves. A failure becomes the notice; the work goes on in memory.
+    /// Saves the record of a step that the student restarted and passed again.
+    ///
+    /// The report shows the redo, but the points still come from the first pass. If the first pass
+    /// left no evidence, as in format version 1, the redo becomes the step's evidence.
+    pub fn keep_repeat(&mut self, page: &impl Serialize) {
+        let Some(folder) = self.folder() else { return };
+        let save = || {
+            let title: sealed_log::StepName = serde_json::from_value(serde_json::to_value(page)?)?;
+            if !sealed_log::has_step(&sealed_log::text(folder)?, &title) {
+                return sealed_log::append(folder, page);
+            }
+            let name = format!("{}.{}.json", title.lab, title.step).replace('/', "-");
+            write(&redo_folder(folder).join(name), page)
+        };
+        if let Err(why) = save() {
+            self.evidence_failed(&why);
+        }
+    }
+
+    fn evidence_failed(&mut self, why: &io::Error) {
+        let notice = Notice::new("progress-evidence-not-saved").with("why", why);
+        self.notice = Some(
+            notice.with("folder", self.folder().unwrap_or(Path::new("")).display()).to_string(),
+        );
+    }
+
+    /// Saves the record. After a failure the notice is set and the work continues in memory.
     pub fn save(&mut self) {
-        if let Err(why) = write(&self.path, &self.record) {
-            self.notice = Some(format!("progress is not saved: {}: {why}", self.path.display()));
+        let Some(path) = &self.path else { return };
+        if let Err(why) = write(path, &self.record) {
+            let why = FileError::new(path, Problem::Io(why)).message();
+            self.notice = Some(Notice::new("progress-not-saved").nested("why", why).to_string());
         }
     }
 }
 
-/// Seconds since the Unix epoch.
+/// Returns the seconds since the Unix epoch.
 pub(super) fn now() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_secs())
 }
 
-fn read<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
-    match std::fs::read(path) {
-        Ok(bytes) => Ok(Some(serde_json::from_slice(&bytes)?)),
-        Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(e) => Err(e),
-    }
-}
-
-/// Writes beside the file and renames over it.
 fn write(path: &Path, value: &impl Serialize) -> io::Result<()> {
-    let folder = path.parent().unwrap_or(Path::new("."));
-    std::fs::create_dir_all(folder)?;
-    let beside = path.with_extension(format!("{}.new", std::process::id()));
-    let mut file = std::fs::File::create(&beside)?;
-    file.write_all(&serde_json::to_vec_pretty(value)?)?;
-    file.sync_all()?;
-    std::fs::rename(&beside, path).inspect_err(|_| drop(std::fs::remove_file(&beside)))
+    std::fs::create_dir_all(path.parent().unwrap_or(Path::new(".")))?;
+    stored::write(path, value)
 }
 
-/// Moves a file that cannot be read out of the way.
-fn aside(path: &Path, why: &str) -> (Record, Option<String>) {
-    let name =
-        (1..).map(|n| path.with_extension(format!("damaged-{n}.json"))).find(|name| !name.exists());
-    let name = name.unwrap_or_else(|| path.with_extension("damaged.json"));
-    let notice = match std::fs::rename(path, &name) {
-        Ok(()) => {
-            format!("the progress file could not be read ({why}); it is kept as {}", name.display())
+/// Renames a damaged file and returns the notice that says so. Returns `error` if that fails.
+fn set_aside(error: FileError) -> Result<Notice, FileError> {
+    let mut names = (1..).map(|n| error.path.with_extension(format!("damaged-{n}.json")));
+    match names.find(|name| !name.exists()) {
+        Some(name) if std::fs::rename(&error.path, &name).is_ok() => {
+            Ok(Notice::new("progress-set-aside").with("path", name.display()))
         }
-        Err(e) => format!(
-            "the progress file {} can be neither read ({why}) nor moved ({e})",
-            path.display()
-        ),
-    };
-    (Record::default(), Some(notice))
+        _ => Err(error),
+    }
 }
 
 #[cfg(test)]
@@ -351,7 +369,7 @@ mod tests {
     use crate::lab::Message;
     use crate::lab::check::question::Truth;
 
-    /// What was noted is there after a restart, at the same step, and the seed stays the student's own.
+    /// Progress, the current step and the seed survive a restart.
     #[test]
     fn progress_survives_a_restart() {
         let folder = tempfile::tempdir().unwrap();
@@ -375,7 +393,7 @@ mod tests {
         assert_eq!(again.notice, None);
     }
 
-    /// A damaged file is set aside with words; it is not lost and not in the way.
+    /// A damaged file is renamed with a notice, so it is neither lost nor in the way.
     #[test]
     fn a_damaged_file_is_set_aside() {
         let folder = tempfile::tempdir().unwrap();
@@ -392,7 +410,41 @@ mod tests {
         assert_eq!(kept, "{\"version\":1,\"la");
     }
 
-    /// A reset counts a new attempt and archives the old one. What was passed stays passed, but not with a course's other values.
+    #[test]
+    fn newer_or_unreadable_files_are_never_overwritten() {
+        for (name, text) in [
+            ("lab.json", r#"{"format":4,"steps":[]}"#),
+            ("lab.json", r#"{"version":2,"lab":"lab","attempt":1,"steps":{}}"#),
+            ("student.json", r#"{"format":4,"seed":1}"#),
+            ("student.json", r#"{"seed":1,"name":"Li"#),
+            ("book.jsonl", "a b {\"format\":4}\n"),
+        ] {
+            let folder = tempfile::tempdir().unwrap();
+            std::fs::write(folder.path().join(name), text).unwrap();
+            let mut progress = Progress::open(folder.path(), "lab");
+            progress.note("one", |record| record.state = State::Passed);
+            progress.keep(&serde_json::json!({"lab": "lab", "step": "one"}));
+            progress.reset();
+            let _ = introduce(folder.path(), &Student::default());
+            assert!(progress.notice.is_some_and(|notice| notice.contains(name)), "{text}");
+            assert_eq!(std::fs::read_to_string(folder.path().join(name)).unwrap(), text);
+        }
+    }
+
+    #[test]
+    fn a_repeat_becomes_evidence_only_if_the_step_has_none() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut progress = Progress::open(folder.path(), "lab");
+        for run in ["first", "second"] {
+            progress.keep_repeat(&serde_json::json!({"lab": "lab", "step": "one", "run": run}));
+        }
+        let log = crate::lab::sealed_log::text(folder.path()).unwrap();
+        assert!(log.contains("first") && !log.contains("second"), "{log}");
+        let redo = std::fs::read_to_string(folder.path().join("redone/lab.one.json")).unwrap();
+        assert!(redo.contains("second"), "{redo}");
+    }
+
+    /// A reset archives the old attempt. Passed steps stay passed unless the seed has changed.
     #[test]
     fn a_reset_keeps_the_old_attempt() {
         let folder = tempfile::tempdir().unwrap();

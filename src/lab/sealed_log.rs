@@ -1,57 +1,110 @@
-//! The book of what was passed: one line a step, each sealed over the one before.
+//! The evidence log: one line for each passed step, linked by a hash chain.
 //!
-//! A line is `SEAL HASH PAGE`: the page in JSON, its SHA-256, and the SHA-256 of the seal before followed by that hash. So
-//! who changes a page, takes one out or puts one in must write every seal after it anew. This shows order and consistency;
-//! that the work was done honestly it cannot show, for the student's own machine writes the book.
+//! A line is `CHAIN HASH RECORD`. `RECORD` is JSON, `HASH` is its SHA-256, and `CHAIN` is the
+//! SHA-256 of the previous line's `CHAIN` followed by `HASH`. Anyone who edits, removes or inserts
+//! a record must therefore recompute every later line. The chain proves order and consistency, but
+//! not honesty, because the student's own machine writes the log.
+//!
+//! Since format version 3, the first field of each record is `format`. A log can mix versions.
 
 use std::fmt::Write as _;
 use std::fs::OpenOptions;
-use std::io::{self, Read, Seek, Write};
+use std::io::{self, Write};
 use std::path::Path;
 
 use nix::fcntl::{Flock, FlockArg};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// The name of the book in the folder of the progress.
-const NAME: &str = "book.jsonl";
+use crate::files::{FileError, read_limited, stored};
 
-/// Appends a page to the book in `folder`.
+/// The log's file name in the progress folder.
+const NAME: &str = "book.jsonl";
+/// The size limit of a log, in bytes. A full course takes a few megabytes.
+pub(crate) const LIMIT: u64 = 64 << 20;
+
+/// A record with the current format version as its first field.
+#[derive(Serialize)]
+pub(crate) struct Versioned<'a, T> {
+    format: u64,
+    #[serde(flatten)]
+    record: &'a T,
+}
+
+impl<'a, T> Versioned<'a, T> {
+    pub fn new(record: &'a T) -> Self {
+        Self { format: stored::FORMAT, record }
+    }
+}
+
+/// The fields of a record that identify its step.
+#[derive(Debug, PartialEq, Deserialize)]
+pub(crate) struct StepName {
+    pub lab: String,
+    pub step: String,
+}
+
+/// Appends a record to the log in `folder`. Fails, and leaves the log unchanged, if a newer release
+/// has written to it.
 pub fn append(folder: &Path, page: &impl Serialize) -> io::Result<()> {
     std::fs::create_dir_all(folder)?;
     let file = OpenOptions::new().create(true).read(true).append(true).open(folder.join(NAME))?;
     let mut file =
         Flock::lock(file, FlockArg::LockExclusive).map_err(|(_, e)| io::Error::from(e))?;
-    let mut text = String::new();
-    file.rewind()?;
-    file.read_to_string(&mut text)?;
-    file.write_all(seal(&text, page)?.as_bytes())?;
+    file.write_all(seal(&text(folder)?, &Versioned::new(page))?.as_bytes())?;
     file.sync_data()
 }
 
-/// The text of the book in `folder`; empty if there is none.
+/// Returns the text of the log in `folder`, or an empty string if there is no log.
 pub fn text(folder: &Path) -> io::Result<String> {
-    match std::fs::read_to_string(folder.join(NAME)) {
-        Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(String::new()),
-        read => read,
-    }
+    load(folder).map_err(io::Error::other)
 }
 
-/// The seal of the last line of a book.
+/// Reads the log in `folder`. Fails if it is too large or has records from a newer release.
+pub(crate) fn load(folder: &Path) -> Result<String, FileError> {
+    let path = folder.join(NAME);
+    let text = match read_limited(&path, LIMIT) {
+        // A crash can cut a line in the middle of a character. That line's hash then fails.
+        Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+        Err(error) if error.is_not_found() => String::new(),
+        Err(error) => return Err(error),
+    };
+    stored::check_version(&path, newest_format(&text))?;
+    Ok(text)
+}
+
+fn records(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter_map(|line| line.splitn(3, ' ').nth(2))
+}
+
+/// Returns the highest format version in a log. Records without one have version 2.
+pub(crate) fn newest_format(text: &str) -> u64 {
+    let format =
+        |json: &str| json.strip_prefix("{\"format\":")?.split([',', '}']).next()?.parse().ok();
+    records(text).filter_map(format).max().unwrap_or(2)
+}
+
+/// Returns true if the log has a complete record of the step.
+pub(crate) fn has_step(text: &str, step: &StepName) -> bool {
+    records(text).any(|json| serde_json::from_str::<StepName>(json).is_ok_and(|name| name == *step))
+}
+
+/// Returns the chain hash of the log's last line.
 pub fn last_seal(text: &str) -> &str {
     text.lines().next_back().and_then(|line| line.split(' ').next()).unwrap_or_default()
 }
 
-/// One more line for a book, with its newline.
+/// Returns the line, with its newline, that appends `value` to the log `book`.
 pub fn seal(book: &str, value: &impl Serialize) -> io::Result<String> {
     let json = serde_json::to_string(value)?;
     let hash = digest(&[json.as_bytes()]);
-    // A line that a crash cut off is ended, so that the next one is whole.
+    // If a crash cut off the last line, end that line so that the new one is intact.
     let begin = if book.is_empty() || book.ends_with('\n') { "" } else { "\n" };
     Ok(format!("{begin}{} {hash} {json}\n", digest(&[last_seal(book).as_bytes(), hash.as_bytes()])))
 }
 
-/// The JSON of each line of a book; an error where text, hash and seals do not fit. A broken line breaks none but itself.
+/// Returns the JSON of each line, as an error if the line's hashes do not match. A broken line does
+/// not invalidate the lines after it.
 pub fn read(text: &str) -> Vec<Result<&str, &str>> {
     let (mut before, mut lines) = ("", Vec::new());
     for line in text.lines() {
@@ -64,7 +117,7 @@ pub fn read(text: &str) -> Vec<Result<&str, &str>> {
     lines
 }
 
-/// The SHA-256 of the parts, one after another, in hex.
+/// Returns the SHA-256 of the concatenated parts, in hexadecimal.
 pub fn digest(parts: &[&[u8]]) -> String {
     let mut hash = Sha256::new();
     parts.iter().for_each(|part| hash.update(part));
@@ -89,9 +142,9 @@ mod tests {
     const ONE: Result<&str, &str> = Ok("\"one\"");
     const THREE: Result<&str, &str> = Ok("\"three\"");
 
-    /// A page that is changed, taken out or put elsewhere is found, and the others still count.
+    /// An edited, removed or moved record is detected, and the other records still count.
     #[test]
-    fn what_was_changed_is_broken() {
+    fn changed_records_are_detected() {
         let book = book();
         assert_eq!(read(&book.concat()), [ONE, Ok("\"two\""), THREE]);
         let changed =

@@ -155,3 +155,7 @@ help-grade-examples =
     Without --lab the labs count of which somebody here handed in something; of a single hand-in, all.
 
     The seals find what was edited by hand, and not somebody who writes them anew; and no file shows who sat at the keyboard. What helps is to ask: for each student --csv has questions about the student's own run, with the answers. And to compare: a copy of last year's run, or of another group's, is found if those hand-ins are named too. `terrarium report FILE` writes a hand-in's page anew from its evidence, in your language.
+
+progress-not-saved = Your progress is not being saved: { $why }
+progress-evidence-not-saved = The evidence for this step could not be saved in { $folder }: { $why }
+progress-set-aside = This lab's progress file was damaged, so the lab starts from the beginning. The file was kept as { $path }, and the steps you passed still count.

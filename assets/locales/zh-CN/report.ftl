@@ -162,3 +162,7 @@ help-grade-gradescope = 一份作业的 results.json，给 Gradescope 用
 help-grade-junit = JUnit 的 XML
 help-grade-lab = 只批改这个实验；布置了几个就写几次
 help-grade-files = 交来的作业，或者放着它们的目录
+
+progress-not-saved = 进度无法保存：{ $why }
+progress-evidence-not-saved = 这一步的实验记录无法保存到 { $folder }：{ $why }
+progress-set-aside = 本实验的进度文件已损坏，实验将从头开始。原文件保留为 { $path }，已通过的步骤仍然计分。
