@@ -1,56 +1,73 @@
-//! What a volume is: the value that every other part of it is a function of.
+//! The definition of a volume: its bricks, replica count and options.
 //!
-//! A volume is a named list of **bricks**, each a directory on a server. Consecutive bricks form **replica sets**
-//! (`replica` of them a set; 1 means that nothing is replicated); files are spread over the sets by the hash of their
-//! names. The order in which the bricks were typed is therefore part of the meaning: blame is recorded under a name with the brick's
-//! number (`gv0-client-3`) on the disks of the others.
+//! A volume is a named list of **bricks**, each a directory on a server. Every `replica`
+//! consecutive bricks form a **replica set**, and the hash of a file's name selects its set. The
+//! order of the bricks on the command line therefore matters. Each brick also has a number
+//! (`gv0-client-3`), under which the other bricks of its set record the writes that it missed.
 //!
-//! The managers own definitions, bump `version` at every change and hand them to clients, bricks and self-heal daemons
-//! whole. Left out: dispersed volumes, tiers, snapshots; transports other than TCP.
+//! glusterd stores the definitions, increments `version` on every change, and sends the whole
+//! definition to clients, bricks and self-heal daemons. Dispersed volumes, tiers, snapshots and
+//! transports other than TCP are not supported.
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// A volume as all managers of the pool agreed on it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A volume definition. Every glusterd in the pool has a copy.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Volume {
     /// `gv0`: letters, digits, `-` and `_`.
     pub name: String,
     /// Written to every brick's root as `trusted.glusterfs.volume-id`.
     pub id: Uuid,
     pub status: Status,
-    /// Copies of each file; 1: no replication.
+    /// The number of bricks in a replica set, including any arbiter. 1 means no replication.
     pub replica: usize,
-    /// In the order of the command line: `replica` consecutive ones form a set.
+    /// 1 if the last brick of each set is an arbiter, which stores names and metadata but no file
+    /// data. Otherwise 0.
+    #[serde(default)]
+    pub arbiter: usize,
+    /// The bricks in command-line order. Every `replica` consecutive bricks form a replica set.
     pub bricks: Vec<Brick>,
-    /// What was set and differs from the defaults, newest first.
+    /// The options that were set explicitly, newest first.
     #[serde(default)]
     pub options: Vec<(String, String)>,
-    /// Bumped by every change; managers that meet compare it, and the higher one wins.
+    /// Incremented on every change. When two peers connect, the higher version wins.
     pub version: u64,
-    /// The commit hash of layouts that are up to date (`trusted.glusterfs.dht`); 1 until the first rebalance.
+    /// The commit hash of up-to-date layouts (`trusted.glusterfs.dht`). It is 1 until the first
+    /// rebalance.
     #[serde(default = "one")]
     pub commit_hash: u32,
 }
 
-/// One brick: a directory on a server that holds one copy of a part of the files.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A directory on a server that holds one copy of some of the volume's files.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Brick {
-    /// The name under which the server was given: `server1`.
+    /// The host name or address that the user typed: `server1`.
     pub host: String,
-    /// The absolute path of the directory there.
+    /// The absolute path of the directory on that server.
     pub path: String,
+    /// The UUID of the server's glusterd. Unlike `host`, it never changes.
     pub peer: Uuid,
-    /// Its TCP port, in a definition that was made by hand; else its server's manager knows it.
+    /// The TCP port, in a definition that is used without glusterd. Otherwise it is 0, and clients
+    /// ask the glusterd on the brick's server.
     #[serde(default)]
     pub port: u16,
+    /// The N in `VOLUME-client-N`; `None` means the brick's index. A brick keeps its number when
+    /// other bricks are added or removed, and a replacement inherits it.
+    #[serde(default)]
+    pub slot: Option<usize>,
+    /// Set from `remove-brick start` until `commit` or `stop`. The brick still serves its files,
+    /// but new files go elsewhere.
+    #[serde(default)]
+    pub decommissioned: bool,
 }
 
-/// Whether a volume was started. Numbers as in the store (`vols/V/info`, `status=`).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+/// Whether a volume is started. The numbers are those of `status=` in `vols/V/info`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
     /// Never started.
+    #[default]
     Created = 0,
     /// Its bricks should run.
     Started = 1,
@@ -63,12 +80,12 @@ fn one() -> u32 {
 }
 
 impl Volume {
-    /// The replica sets, each a slice of `replica` bricks.
+    /// Returns the replica sets, each a slice of `replica` bricks.
     pub fn sets(&self) -> impl Iterator<Item = &[Brick]> {
         self.bricks.chunks(self.replica.max(1))
     }
 
-    /// How many replica sets (or single bricks) the files are spread over.
+    /// Returns the number of replica sets (or single bricks) that the files are spread over.
     pub fn set_count(&self) -> usize {
         self.bricks.len() / self.replica.max(1)
     }
@@ -77,7 +94,7 @@ impl Volume {
         self.replica > 1
     }
 
-    /// What kind of volume it is, as `volume info` shows it.
+    /// Returns the volume type, as `volume info` shows it.
     pub fn kind(&self) -> &'static str {
         match (self.is_replicated(), self.set_count()) {
             (false, _) => "Distribute",
@@ -86,12 +103,29 @@ impl Volume {
         }
     }
 
-    /// The translator name of the client of the n-th brick, which blame and link-to files are recorded under: `gv0-client-0`.
+    /// Returns the translator name of the brick at index `n`: `gv0-client-0`. AFR changelogs and
+    /// link-to files refer to the brick by this name.
     pub fn client_name(&self, n: usize) -> String {
-        format!("{}-client-{n}", self.name)
+        format!("{}-client-{}", self.name, self.slot(n))
     }
 
-    /// The translator name of what the hash distributes over: `gv0-replicate-K` or, unreplicated, `gv0-client-N`.
+    /// Returns the N in `VOLUME-client-N` for the brick at `index`.
+    pub fn slot(&self, index: usize) -> usize {
+        self.bricks.get(index).and_then(|brick| brick.slot).unwrap_or(index)
+    }
+
+    /// Returns true if the brick at `index` is an arbiter.
+    pub fn is_arbiter(&self, index: usize) -> bool {
+        self.arbiter > 0 && self.is_replicated() && (index + 1).is_multiple_of(self.replica)
+    }
+
+    /// Returns true if replica set number `set` is being removed.
+    pub fn is_decommissioned(&self, set: usize) -> bool {
+        self.sets().nth(set).is_some_and(|bricks| bricks.iter().all(|b| b.decommissioned))
+    }
+
+    /// Returns the translator name of a DHT subvolume: `gv0-replicate-K`, or `gv0-client-N` if the
+    /// volume is not replicated.
     pub fn subvolume_name(&self, set: usize) -> String {
         if self.is_replicated() {
             format!("{}-replicate-{set}", self.name)
@@ -100,12 +134,13 @@ impl Volume {
         }
     }
 
-    /// The value of an option that was set; `None` if it has its default (see [`super::options::value`]).
+    /// Returns an option's value, or `None` if it is not set. [`super::options::value`] also knows
+    /// the defaults.
     pub fn option(&self, key: &str) -> Option<&str> {
         self.options.iter().find(|(k, _)| k == key).map(|(_, v)| v.as_str())
     }
 
-    /// Sets an option; it becomes the newest one, keeping its place if it was set before.
+    /// Sets an option. A new option goes first; an existing one keeps its position.
     pub fn set_option(&mut self, key: &str, value: &str) {
         match self.options.iter_mut().find(|(k, _)| k == key) {
             Some((_, old)) => *old = value.into(),
@@ -113,21 +148,21 @@ impl Volume {
         }
     }
 
-    /// The brick `host:path`, with its index.
+    /// Returns the brick `host:path` and its index.
     pub fn brick(&self, host: &str, path: &str) -> Option<(usize, &Brick)> {
         self.bricks.iter().enumerate().find(|(_, b)| b.host == host && b.path == path)
     }
 }
 
 impl Brick {
-    /// `server1:/data/brick1/gv0`.
+    /// Returns `server1:/data/brick1/gv0`.
     pub fn name(&self) -> String {
         format!("{}:{}", self.host, self.path)
     }
 }
 
 impl Status {
-    /// `Started`, as `volume info` shows it.
+    /// Returns the status as `volume info` shows it.
     pub fn label(self) -> &'static str {
         match self {
             Self::Created => "Created",
@@ -141,19 +176,20 @@ impl Status {
 pub(in crate::volume) mod tests {
     use super::*;
 
-    /// `gv0` with so many copies and bricks.
+    /// Returns a volume `gv0` with the given replica count and number of bricks.
     pub fn volume(replica: usize, bricks: usize) -> Volume {
         let brick = |n: usize| Brick {
             host: format!("server{}", n + 1),
             path: "/data/b".into(),
             peer: Uuid::from_u128(n as u128),
-            port: 0,
+            ..Brick::default()
         };
         Volume {
             name: "gv0".into(),
             id: Uuid::nil(),
             status: Status::Created,
             replica,
+            arbiter: 0,
             bricks: (0..bricks).map(brick).collect(),
             options: vec![],
             version: 1,
@@ -161,9 +197,8 @@ pub(in crate::volume) mod tests {
         }
     }
 
-    /// Consecutive bricks form the sets, and the names of what the hash sees follow from that.
     #[test]
-    fn counts_make_the_kind_and_the_names() {
+    fn type_and_translator_names_follow_from_the_counts() {
         let (plain, three, six) = (volume(1, 4), volume(3, 3), volume(3, 6));
         assert_eq!(
             [&plain, &three, &six].map(|v| v.kind()),

@@ -1,4 +1,4 @@
-//! What the volume core reports: the payload of a world event.
+//! The events that volume processes report to the world.
 
 use std::collections::BTreeMap;
 
@@ -8,30 +8,30 @@ use super::definition::Volume;
 use super::handshake::Defrag;
 use super::xattr::Kind;
 
-/// Something that happened in the volume part of the world. Bricks are named as in the volume: `server1:/data/brick1/gv0`.
+/// An event about a volume. Bricks are named as in the definition: `server1:/data/brick1/gv0`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum VolumeEvent {
-    /// A volume is this from now on (reported by a manager).
+    /// glusterd reports a volume's current definition.
     Volume(Box<Volume>),
-    /// A manager knows these others, each with whether it is connected to it (reported by a manager).
+    /// glusterd reports its peers, and whether each is connected.
     Pool {
         peers: Vec<(String, bool)>,
     },
-    /// How far one server is with a rebalance, or with moving files off bricks that are to go (reported by its manager).
+    /// glusterd reports its server's progress in a rebalance or remove-brick task.
     Task {
         progress: Defrag,
     },
     Deleted {
         volume: String,
     },
-    /// A client's connection to a brick came or went.
+    /// A client connected to a brick or lost the connection.
     Connection {
         volume: String,
         brick: String,
         up: bool,
     },
-    /// A healer copied something.
+    /// Self-heal repaired a file or directory.
     Healed {
         volume: String,
         /// The path, or `<gfid:…>`.
@@ -39,24 +39,25 @@ pub enum VolumeEvent {
         kind: Kind,
         from: String,
         to: Vec<String>,
-        /// How many bytes of contents.
+        /// The number of data bytes copied.
         bytes: u64,
     },
-    /// A healer found copies that accuse each other.
+    /// Self-heal found copies that each mark the other as out of date.
     SplitBrain {
         volume: String,
         /// The path, or `<gfid:…>`.
         path: String,
         kind: Kind,
     },
-    /// A healer went through an index or a tree.
+    /// Self-heal finished crawling an index or the whole tree.
     Crawled {
         volume: String,
         healed: u64,
-        /// Inodes that could not be healed now.
+        /// The number of inodes that could not be healed yet.
         left: u64,
     },
-    /// A name was made on a set, and why there (reported by a mount while somebody watches).
+    /// A mount created a name on the subvolume that its hash selects. Reported only while the
+    /// screen is watching.
     Placed {
         volume: String,
         name: String,
@@ -64,25 +65,27 @@ pub enum VolumeEvent {
         /// The subvolume: `gv0-replicate-0`.
         subvolume: String,
     },
-    /// A file moved to another set (rebalance).
+    /// A rebalance moved a file to another subvolume.
     Moved {
         volume: String,
         path: String,
-        /// From which subvolume.
+        /// The source subvolume.
         from: String,
         to: String,
         bytes: u64,
     },
-    /// One step of the way of a request (reported by the mount and by the bricks while somebody watches).
+    /// A request passed through one layer of the mount or a brick. Reported only while the screen
+    /// is watching.
     Step {
         volume: String,
-        /// The request; the steps of one have one number, and later requests have larger ones.
+        /// The request's number. All steps of a request share it, and later requests have larger
+        /// numbers.
         request: u64,
         /// `vfs`, `fuse`, `write-behind`, `dht`, `afr`, `client`, `server`, `posix`.
         layer: String,
-        /// What happens there, by the name of its text (`way-lock`).
+        /// The id of the message that describes the step (`way-lock`).
         note: String,
-        /// What fills the text's holes.
+        /// The arguments of that message.
         #[serde(default)]
         args: BTreeMap<String, String>,
     },

@@ -1,14 +1,15 @@
-//! What managers, clients and bricks say to each other apart from files: who gets which volume, and where its bricks are.
+//! The control protocol between glusterd and its clients: fetching volumes and finding bricks.
 //!
-//! A client (mount, self-heal daemon, rebalance) dials a manager ([`MANAGER_PORT`]), asks [`GetSpec`] and keeps the
-//! connection: the manager pushes [`FETCHSPEC`] whenever the volume changes, and [`HEAL`]
-//! to the self-heal daemon. For each brick it asks that brick's own
-//! manager [`PortByBrick`], then dials the brick.
+//! A client (a mount, a self-heal daemon or a rebalance process) connects to glusterd on
+//! [`MANAGER_PORT`], sends [`GetSpec`] and keeps the connection open. glusterd then pushes
+//! [`FETCHSPEC`] whenever the volume changes, and [`HEAL`] to the self-heal daemon. To reach a
+//! brick, the client first sends [`PortByBrick`] to the glusterd on that brick's server.
 //!
-//! Every frame after the connection's [`Dial`](crate::world::wire::Dial) is an
-//! [`Envelope`](crate::world::wire::Envelope): `kind` is the request's name ([`Request::KIND`]), `body` the request itself.
-//! A **reply** has the same kind, the request's id as its `cause`, and the body `Result<Reply, String>`; an envelope
-//! without a cause from the listening side is a **push**, which nobody answers.
+//! Every frame after the initial [`Dial`](crate::world::wire::Dial) is an
+//! [`Envelope`](crate::world::wire::Envelope) whose `kind` is [`Request::KIND`] and whose `body` is
+//! the request. A **reply** has the same kind, the request's id as its `cause`, and the body
+//! `Result<Reply, String>`. An envelope from glusterd without a cause is a **push** and is not
+//! answered.
 
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
@@ -16,22 +17,22 @@ use super::definition::Volume;
 
 pub const MANAGER_PORT: u16 = 24007;
 pub const FIRST_BRICK_PORT: u16 = 49152;
-/// `volume_id` with which a self-heal daemon asks for all replicated volumes.
+/// The `volume_id` that a self-heal daemon sends to get all started replicated volumes.
 pub const SHD_VOLUME_ID: &str = "gluster/glustershd";
-/// Kind of the push that brings what [`GetSpec`] would give now.
+/// The kind of the push that carries the current reply to [`GetSpec`].
 pub const FETCHSPEC: &str = "FETCHSPEC";
-/// Kind of the push to a self-heal daemon that names a volume, and whether to look at all of it: begin with it now.
+/// The kind of the push that starts a heal. It carries the volume name and a flag for a full crawl.
 pub const HEAL: &str = "HEAL";
 
-/// A request by name, and what answers it.
+/// A request type, with its name on the wire and its reply type.
 pub trait Request: Serialize + DeserializeOwned {
     /// The envelope's `kind`.
     const KIND: &'static str;
-    /// What the reply's `Ok` holds.
+    /// The value of a successful reply.
     type Reply: Serialize + DeserializeOwned;
 }
 
-/// Requests by name, and what answers them.
+/// Declares request structs and implements `Request` for each.
 macro_rules! requests {
     ($($(#[$attr:meta])* $name:ident { $($(#[$doc:meta])* $field:ident : $type:ty),* $(,)? } = $kind:literal => $reply:ty;)*) => {
         $(
@@ -48,17 +49,19 @@ macro_rules! requests {
 pub(super) use requests;
 
 requests! {
-    /// Client → manager: hand me this volume, and push its changes; to a self-heal daemon every started replicated volume.
+    /// Client to glusterd: returns a volume definition and subscribes to its changes.
     GetSpec {
         /// `gv0` or `/gv0`; `gluster/glustershd`.
         volume_id: String,
     } = "GETSPEC" => Vec<Volume>;
-    /// Anybody → the manager of the brick's own server: at which port does this brick listen? Refused if it does not run.
+    /// Client to the glusterd on a brick's server: returns the brick's port. Fails if the brick is
+    /// not running.
     PortByBrick {
         /// The brick's path: `/data/brick1/gv0`.
         path: String,
     } = "PORTBYBRICK" => u16;
-    /// Rebalance process → its own server's manager, about once a second and at the end.
+    /// Rebalance process to its local glusterd: reports progress, about once a second and at the
+    /// end.
     #[derive(Default)]
     Defrag {
         volume: String,
@@ -66,37 +69,53 @@ requests! {
         files: u64,
         /// Bytes moved.
         size: u64,
-        /// Files looked at.
+        /// Files examined.
         scanned: u64,
         /// Files that could not be moved.
         failures: u64,
-        /// Files left where they are (hard links).
+        /// Files that were deliberately not moved, such as hard links.
         skipped: u64,
         state: DefragState,
-        /// Seconds since it began.
+        /// Seconds since the task started.
         seconds: u64,
     } = "DEFRAG" => ();
 }
 
-/// How far a rebalance is.
+/// The state of a rebalance or remove-brick task on one server.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DefragState {
     #[default]
     NotStarted,
     InProgress,
+    /// Stopped by the user. Only glusterd sets this state.
+    Stopped,
     Completed,
     Failed,
 }
 
 impl DefragState {
-    /// Its word in `status`.
+    /// Returns the state as `status` shows it.
     pub fn word(self) -> &'static str {
         match self {
             Self::NotStarted => "not started",
             Self::InProgress => "in progress",
+            Self::Stopped => "stopped",
             Self::Completed => "completed",
             Self::Failed => "failed",
         }
     }
+}
+
+/// The job of a rebalance process (its `--mode`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+pub enum DefragMode {
+    /// Recompute the hash ranges of every directory, but move no files.
+    FixLayout,
+    /// Recompute the hash ranges, then move files to the subvolumes that they hash to.
+    Rebalance,
+    /// Rebalance, and move a file even if its target has less free space than its source.
+    Force,
+    /// Move every file off the decommissioned bricks.
+    RemoveBrick,
 }

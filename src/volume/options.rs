@@ -1,105 +1,200 @@
-//! The options of a volume: of GlusterFS's those on which something here acts.
+//! Volume options: their names, defaults and valid values.
+//!
+//! Every option of GlusterFS 10.3 is in one of three groups:
+//!
+//! - The options in [`OPTIONS`] have an effect. [`Settings`] has their typed values.
+//! - Most others are stored and shown, and `volume set` notes that they have no effect.
+//! - Options of missing features, such as sharding, cannot be enabled.
+//!
+//! A key can be abbreviated to the part after the first dot (`ping-timeout`).
+
+mod rules;
+mod settings;
+mod table;
+mod value;
+
+pub(crate) use rules::{GLOBAL, validate_for};
+pub use settings::{FavoriteChild, Quorum, Settings};
+pub(crate) use table::{Row, TABLE};
+pub use value::MinFree;
+pub(crate) use value::boolean;
 
 use super::definition::Volume;
+use crate::i18n::Message;
 
+/// An option that has an effect.
 #[derive(Debug)]
 pub struct Known {
-    /// `network.ping-timeout`.
+    /// The full key: `network.ping-timeout`.
     pub key: &'static str,
-    /// What holds when it is not set.
+    /// The value that applies while the option is not set.
     pub default: &'static str,
-    values: Values,
 }
 
-/// What may be set.
-#[derive(Debug)]
-enum Values {
-    /// on/off, yes/no, true/false, enable/disable, 1/0.
-    Switch,
-    Number(u64, u64),
-    OneOf(&'static [&'static str]),
-}
-
+/// The options that have an effect.
 pub const OPTIONS: &[Known] = &[
-    Known { key: "cluster.self-heal-daemon", default: "on", values: Values::Switch },
-    Known { key: "cluster.heal-timeout", default: "600", values: Values::Number(5, 2_147_483_647) },
-    Known { key: "cluster.quorum-type", default: "auto", values: Values::OneOf(&["none", "auto"]) },
-    Known { key: "network.ping-timeout", default: "42", values: Values::Number(0, 1013) },
+    Known { key: "auth.allow", default: "*" },
+    Known { key: "auth.reject", default: "(null)" },
+    Known { key: "cluster.data-self-heal", default: "off" },
+    Known { key: "cluster.eager-lock", default: "on" },
+    Known { key: "cluster.entry-self-heal", default: "off" },
+    Known { key: "cluster.favorite-child-policy", default: "none" },
+    Known { key: "cluster.heal-timeout", default: "600" },
+    Known { key: "cluster.metadata-self-heal", default: "off" },
+    Known { key: "cluster.min-free-disk", default: "10%" },
+    Known { key: "cluster.min-free-inodes", default: "5%" },
+    Known { key: "cluster.quorum-count", default: "(null)" },
+    Known { key: "cluster.quorum-type", default: "auto" },
+    Known { key: "cluster.self-heal-daemon", default: "on" },
+    Known { key: "cluster.server-quorum-ratio", default: "51" },
+    Known { key: "cluster.server-quorum-type", default: "off" },
+    Known { key: "cluster.weighted-rebalance", default: "on" },
+    Known { key: "diagnostics.count-fop-hits", default: "off" },
+    Known { key: "features.read-only", default: "off" },
+    Known { key: "network.ping-timeout", default: "42" },
+    Known { key: "performance.quick-read", default: "on" },
+    Known { key: "performance.stat-prefetch", default: "on" },
+    Known { key: "performance.write-behind", default: "on" },
+    Known { key: "server.statedump-path", default: "/var/run/gluster" },
+    Known { key: "storage.health-check-interval", default: "30" },
+    Known { key: "storage.max-hardlinks", default: "100" },
+    Known { key: "storage.node-uuid-pathinfo", default: "off" },
+    Known { key: "storage.owner-gid", default: "-1" },
+    Known { key: "storage.owner-uid", default: "-1" },
+    Known { key: "terrarium.heal-majority", default: "off" },
+    Known { key: "terrarium.restart-bricks", default: "off" },
 ];
 
-/// Whether an option may be set to a value; why not follows `volume set: failed: `.
-pub fn check(key: &str, value: &str) -> Result<(), String> {
-    let known = OPTIONS.iter().find(|known| known.key == key);
-    let absent = || {
-        format!(
-            "terrarium has no option {key}; `gluster volume set help` shows those that there are"
-        )
-    };
-    let short = key.split_once('.').map_or(key, |(_, short)| short);
-    Err(match known.ok_or_else(absent)?.values {
-        Values::Switch if boolean(value).is_none() => {
-            format!("option {short} {value}: '{value}' is not a valid boolean value")
-        }
-        Values::Number(low, high) => match value.parse::<u64>() {
-            Ok(n) if (low..=high).contains(&n) => return Ok(()),
-            Ok(_) => {
-                format!("'{value}' in 'option {short} {value}' is out of range [{low} - {high}]")
-            }
-            Err(_) => format!("invalid number format \"{value}\" in option \"{short}\""),
-        },
-        Values::OneOf(words) if !words.contains(&value) => {
-            let words = words.join(", ");
-            format!(
-                "option {short} {value}: '{value}' is not valid (possible options are {words}.)"
-            )
-        }
-        _ => return Ok(()),
-    })
+/// The reason why an option cannot be set. The text follows `volume set: failed: `.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum OptionError {
+    #[error("option : {key} does not exist\nDid you mean {nearest}?")]
+    Unknown { key: String, nearest: &'static str },
+    /// The value is invalid. The text is that of GlusterFS.
+    #[error("{0}")]
+    Value(String),
+    #[error("{}", Message::new("gluster-option-unsupported").with("key", *.0))]
+    Unsupported(&'static str),
 }
 
-/// The value in force: what was set, else the default.
+/// Looks up a full or abbreviated key. An ambiguous abbreviation selects the first match.
+pub(crate) fn row(key: &str) -> Option<&'static Row> {
+    let exact = TABLE.iter().find(|row| row.key == key);
+    exact.or_else(|| TABLE.iter().find(|row| !key.contains('.') && row.short() == key))
+}
+
+/// Returns true if the option with this full key changes how a volume behaves.
+pub(crate) fn has_effect(key: &str) -> bool {
+    OPTIONS.iter().any(|known| known.key == key)
+}
+
+/// Checks that an option exists and accepts `value`. The error follows `volume set: failed: `.
+pub fn check(key: &str, value: &str) -> Result<(), String> {
+    validate(key, value).map(drop).map_err(|error| error.to_string())
+}
+
+/// Checks a key and its value, and returns the full key. Any `user.*` key is accepted.
+fn validate<'a>(key: &'a str, value: &str) -> Result<&'a str, OptionError> {
+    if key.starts_with("user.") {
+        return Ok(key);
+    }
+    let unknown = || OptionError::Unknown { key: key.into(), nearest: nearest(key) };
+    let row = row(key).ok_or_else(unknown)?;
+    let stays_off = boolean(value) == Some(false) && boolean(row.default) == Some(false);
+    if !row.is_supported && value != row.default && !stays_off {
+        return Err(OptionError::Unsupported(row.key));
+    }
+    row.value_type.accepts(row.key, row.local_name(), value).map_err(OptionError::Value)?;
+    Ok(row.key)
+}
+
+/// Returns an option's value, or its default if it is not set. An unknown key gives "".
 pub fn value<'a>(volume: &'a Volume, key: &str) -> &'a str {
     let default = || match key {
         "cluster.quorum-type" if volume.replica < 3 => "none",
-        _ => OPTIONS.iter().find(|known| known.key == key).map_or("", |known| known.default),
+        _ => row(key).map_or("", |row| row.default),
     };
     volume.option(key).unwrap_or_else(default)
 }
 
+/// Returns true if a boolean option is enabled.
 pub fn is_on(volume: &Volume, key: &str) -> bool {
     boolean(value(volume, key)).unwrap_or(false)
 }
 
-/// A boolean as GlusterFS reads it, in any case.
-fn boolean(value: &str) -> Option<bool> {
-    match value.to_ascii_lowercase().as_str() {
-        "1" | "on" | "yes" | "true" | "enable" => Some(true),
-        "0" | "off" | "no" | "false" | "disable" => Some(false),
-        _ => None,
+/// Returns the key most similar to a mistyped one: first by section, then within that section.
+pub(crate) fn nearest(key: &str) -> &'static str {
+    let (section, option) = key.split_once('.').unwrap_or((key, key));
+    let sections = TABLE.iter().map(|row| (edit_distance(section, row.section()), row.section()));
+    let section = sections.min().map_or("", |(_, section)| section);
+    let rows = TABLE.iter().filter(|row| row.section() == section);
+    rows.min_by_key(|row| (edit_distance(option, row.short()), row.key)).map_or("", |row| row.key)
+}
+
+/// Returns the Levenshtein distance in bytes.
+fn edit_distance(a: &str, b: &str) -> usize {
+    let mut row: Vec<usize> = (0..=b.len()).collect();
+    for (i, x) in a.bytes().enumerate() {
+        let mut diagonal = i;
+        row[0] = i + 1;
+        for (j, y) in b.bytes().enumerate() {
+            let replaced = diagonal + usize::from(x != y);
+            diagonal = row[j + 1];
+            row[j + 1] = replaced.min(row[j] + 1).min(diagonal + 1);
+        }
     }
+    row[b.len()]
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Each default may be set, and each option is read by name somewhere in the volume's code.
     #[test]
-    fn every_option_acts() {
-        fn texts(dir: &std::path::Path, out: &mut String) {
-            for entry in std::fs::read_dir(dir).unwrap().flatten().map(|e| e.path()) {
-                if entry.is_dir() {
-                    texts(&entry, out);
-                } else if !entry.ends_with("volume/options.rs") {
-                    *out += &std::fs::read_to_string(entry).unwrap();
-                }
-            }
+    fn invalid_values_get_the_error_text_of_glusterfs() {
+        let cases = [
+            ("ping-timeout", "99999", "'99999' in 'option ping-timeout 99999' is out of range"),
+            ("ping-timeout", "abc", "invalid time format \"abc\" in \"option ping-timeout\""),
+            ("quorum-type", "bogus", "(possible options are none, auto, fixed.)"),
+            ("write-behind", "maybe", "Error, Validation Failed"),
+            ("lookup-optimize", "5", "option lookup-optimize 5: '5' is not a valid boolean value"),
+            (
+                "self-heal-readdir-size",
+                "12MB",
+                "'12582912' in 'option self-heal-readdir-size 12MB'",
+            ),
+            ("heal-wait-queue-length", "-1", "is smaller than minimum value '0'"),
+            ("min-free-inodes", "101", "'101.000000' in 'option min-free-inodes 101' is out of"),
+            ("nosuch.option", "1", "nosuch.option does not exist\nDid you mean auth.allow?"),
+        ];
+        for (key, value, expected) in cases {
+            let error = check(key, value).unwrap_err();
+            assert!(error.contains(expected), "{error}");
         }
-        let mut all = String::new();
-        texts(&std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src/volume"), &mut all);
+    }
+
+    #[test]
+    fn an_unsupported_feature_can_only_be_switched_off() {
+        let refused = Err(OptionError::Unsupported("features.shard"));
+        assert_eq!(validate("features.shard", "on"), refused);
+        assert_eq!(validate("features.shard", "off"), Ok("features.shard"));
+    }
+
+    #[test]
+    fn short_keys_are_completed_and_user_keys_are_free() {
+        assert_eq!(validate("ping-timeout", "10"), Ok("network.ping-timeout"));
+        assert_eq!(validate("eager-lock", "off"), Ok("cluster.eager-lock"));
+        assert_eq!(validate("user.smb", "anything"), Ok("user.smb"));
+    }
+
+    #[test]
+    fn every_option_listed_as_effective_is_in_the_table_and_is_read() {
+        let readers = [include_str!("options/settings.rs"), include_str!("glusterd/state.rs")];
         for known in OPTIONS {
-            assert_eq!(check(known.key, known.default), Ok(()), "{}", known.key);
-            assert!(all.contains(&format!("\"{}\"", known.key)), "nothing reads {}", known.key);
+            let row = row(known.key).expect(known.key);
+            assert_eq!((row.default, row.is_supported), (known.default, true), "{}", known.key);
+            let quoted = format!("\"{}\"", known.key);
+            assert!(readers.iter().any(|source| source.contains(&quoted)), "{quoted} is not read");
         }
     }
 }

@@ -92,6 +92,7 @@ fn task(reports: &[Report]) -> Option<&Task> {
     let rank = |task: &&Task| match task.progress.state {
         DefragState::InProgress => 4,
         DefragState::Failed => 3,
+        DefragState::Stopped => 2,
         DefragState::Completed => 1,
         DefragState::NotStarted => 0,
     };

@@ -71,7 +71,7 @@ fn brick(word: &str) -> Result<Brick, String> {
         host: host.into(),
         path: format!("/{}", parts.join("/")),
         peer: Uuid::nil(),
-        port: 0,
+        ..Brick::default()
     })
 }
 
@@ -100,6 +100,7 @@ pub fn create(session: &Session, words: &[&str]) -> Outcome {
         id: Uuid::nil(),
         status: Status::Created,
         replica: replica.unwrap_or(1),
+        arbiter: 0,
         bricks,
         options: vec![],
         version: 1,

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::volume::definition::{Brick, Status, Volume};
+pub use crate::volume::handshake::DefragMode;
 
 /// A change of one volume, as all managers carry it out.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,15 +36,6 @@ pub enum Change {
         mode: DefragMode,
         task: Uuid,
     },
-}
-
-/// What a rebalance does.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
-pub enum DefragMode {
-    /// New ranges alone.
-    FixLayout,
-    /// New ranges, then move files.
-    Rebalance,
 }
 
 /// The options that a new volume is born with, newest first, as GlusterFS 10 sets them.
