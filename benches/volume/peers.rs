@@ -210,6 +210,7 @@ impl Ours {
             path: path.display().to_string(),
             peer: uuid::Uuid::nil(),
             port: port(),
+            ..Brick::default()
         };
         let options = vec![("cluster.quorum-type".into(), "auto".into())];
         let volume = Volume {
@@ -221,6 +222,7 @@ impl Ours {
             options,
             version: 1,
             commit_hash: 1,
+            ..Volume::default()
         };
         let file = place.join("gv0.json");
         let text = serde_json::to_string(&volume).map_err(|e| e.to_string())?;

@@ -15,6 +15,7 @@ pub fn volume(dir: &Path, replica: usize, count: usize, options: &[(&str, &str)]
         path: dir.join(format!("b{slot}")).display().to_string(),
         peer: uuid::Uuid::nil(),
         port: PORT.fetch_add(1, Relaxed),
+        ..Brick::default()
     };
     Volume {
         name: "gv0".into(),
@@ -25,5 +26,6 @@ pub fn volume(dir: &Path, replica: usize, count: usize, options: &[(&str, &str)]
         options: options.iter().map(|(k, v)| (k.to_string(), v.to_string())).collect(),
         version: 1,
         commit_hash: 1,
+        ..Volume::default()
     }
 }

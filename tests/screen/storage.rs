@@ -43,6 +43,7 @@ fn volume(story: &mut Story, replica: usize) -> Volume {
         path: "/data/brick1/gv0".into(),
         peer: uuid::Uuid::nil(),
         port: 49152,
+        ..Brick::default()
     };
     let volume = Volume {
         name: "gv0".into(),
@@ -53,6 +54,7 @@ fn volume(story: &mut Story, replica: usize) -> Volume {
         options: vec![],
         version: 2,
         commit_hash: 1,
+        ..Volume::default()
     };
     for brick in volume.bricks.iter().map(Brick::name) {
         let (role, machine) = ("brick".into(), brick.split(':').next().unwrap_or_default().into());
