@@ -27,6 +27,7 @@
 mod as_root;
 pub mod cli;
 pub mod container;
+mod diagram;
 mod files;
 pub mod fuse;
 pub mod i18n;
@@ -35,6 +36,7 @@ pub mod lab;
 pub mod raft;
 pub mod report;
 pub mod sandbox;
+mod settings;
 pub mod sys;
 pub mod tools;
 pub mod tui;

@@ -15,8 +15,9 @@ use super::supervisor::world_of;
 use crate::lab::Course;
 use crate::sandbox::own_exe;
 use crate::sandbox::world_folder::{self, Place};
+use crate::settings::Settings;
 use crate::tools::output::texts;
-use crate::tui::{notes, shared_moment};
+use crate::tui::notes;
 use crate::world::state_folder;
 
 /// Show a lab live in a lecture hall.
@@ -45,14 +46,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
     let sent =
         args.lab.first().map(PathBuf::from).filter(|file| args.lab.len() == 1 && file.is_file());
     if let Some(file) = args.from.as_ref().or(sent.as_ref()) {
-        return match shared_moment::run(file) {
-            Ok(()) => ExitCode::SUCCESS,
-            Err(why) => fail(
-                "demo",
-                &format!("{}: {}", file.display(), texts().of_english(&why.to_string())),
-                2,
-            ),
-        };
+        return super::screen::replay("demo", file);
     }
     let Err((why, code)) = start(&args);
     fail("demo", &why, code)
@@ -85,9 +79,9 @@ fn start(args: &Args) -> Result<Infallible, (String, u8)> {
     if lectures().next().is_some() {
         return Err((texts().get("demo-runs"), 3));
     }
-    // Language and colours are the person's.
+    // The demo has its own state folder, but starts with the user's language and theme.
     let _ = std::fs::create_dir_all(demo.join("terrarium"));
-    let _ = std::fs::copy(home.join("screen.json"), demo.join("terrarium/screen.json"));
+    let _ = Settings::load().save_in(&demo.join("terrarium"));
     let exe = own_exe().map_err(|e| (e.to_string(), 5))?;
     let mut screen = Command::new(exe);
     screen.arg0("terrarium").args(["screen", "--demo", &lab.id]).env("XDG_STATE_HOME", demo);

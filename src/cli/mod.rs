@@ -51,6 +51,7 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("lab", labs::main, "the course's tools: list, new, lint, test, schema"),
     ("node", node::main, "one Raft node, by hand"),
     ("screen", screen::main, ""),
+    ("typing-hint", screen::typing_hint, ""),
     ("init", |args| init::main(args).into(), ""),
     ("keeper", |args| crate::keeper::main(args).into(), ""),
     ("server", internal::server, ""),

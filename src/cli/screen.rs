@@ -1,13 +1,17 @@
 //! `terrarium`, `terrarium screen`: the screen.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
+
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::Parser;
 
+use crate::i18n::Message;
+use crate::lab::Course;
 use crate::tui::host::Host;
-use crate::tui::{Demo, Gone, run};
+use crate::tui::shell::FullWidth;
+use crate::tui::{Demo, Gone, run, shared_moment};
 
 /// Open the screen: the labs, and the world under glass.
 #[derive(Parser)]
@@ -16,9 +20,9 @@ struct Args {
     /// Where this machine refuses namespaces: run Raft labs on the machine itself, on addresses of their own.
     #[arg(long)]
     loopback: bool,
-    /// Begin this lab anew, for a hall.
-    #[arg(long, value_name = "LAB", hide = true)]
-    demo: Option<String>,
+    /// Restart this lab in presentation mode, or replay the journal in this folder.
+    #[arg(long, value_name = "LAB", num_args = 0..=1, hide = true)]
+    demo: Option<Option<String>>,
     /// From this step on.
     #[arg(long, value_name = "STEP", hide = true)]
     step: Option<String>,
@@ -32,13 +36,22 @@ struct Args {
 
 pub fn main(words: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium screen", words);
+    let lab = args.demo.flatten();
+    // Before `terrarium demo` existed, `--demo` took the folder of a journal.
+    let is_lab = |id: &str| Course::of_environment().is_ok_and(|course| course.lab(id).is_some());
+    if let Some(word) = lab.as_deref().filter(|word| args.host.is_none() && !is_lab(word)) {
+        return match Some(Path::new(word)).filter(|path| path.is_dir()) {
+            Some(journal) => replay("screen", journal),
+            None => super::fail("screen", &Message::new("screen-no-demo").with("word", word), 2),
+        };
+    }
     match args.host {
         Some(fd) => {
             // However the supervisor ends, the terminal is given back.
             let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGHUP);
             show(
                 Host::inherited(fd),
-                args.demo.map(|lab| Demo { lab, step: args.step, record: args.record }),
+                lab.map(|lab| Demo { lab, step: args.step, record: args.record }),
             )
         }
         None => super::supervisor::main(words, args.loopback),
@@ -53,4 +66,24 @@ fn show(host: Host, demo: Option<Demo>) -> ExitCode {
         Ok(Gone::Signal(number)) => ExitCode::from(128 + u8::try_from(number).unwrap_or(0)),
         Err(error) => super::fail(verb, &error, 5),
     }
+}
+
+/// Replays a moment file or a journal folder on the terminal.
+pub(super) fn replay(verb: &str, path: &Path) -> ExitCode {
+    match shared_moment::run(path) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(why) => super::fail(
+            verb,
+            &format!("{}: {}", path.display(), super::texts().of_english(&why.to_string())),
+            2,
+        ),
+    }
+}
+
+/// Runs `terrarium typing-hint COMMAND`, which `assets/world.bashrc` calls after a failed command.
+pub(super) fn typing_hint(words: &[OsString]) -> ExitCode {
+    if let Some(found) = words.first().and_then(|line| FullWidth::find(&line.to_string_lossy())) {
+        eprintln!("{}", found.underlined(super::texts()));
+    }
+    ExitCode::SUCCESS
 }

@@ -26,12 +26,13 @@ use nix::sys::termios::tcgetattr;
 use nix::unistd::Pid;
 
 use super::fail;
+use crate::i18n::Message;
 use crate::lab::Course;
 use crate::sandbox::{
     Error, Result, While, enter, inherited, launch, machines, own_exe, probe, world_folder,
     world_folder::Place,
 };
-use crate::tui::Settings;
+use crate::settings::Settings;
 use crate::tui::host::{Entrance, Reply, Request};
 use crate::world::wire::{read_frame, write_frame};
 
@@ -48,11 +49,10 @@ pub fn world_of(lab: &str) -> String {
 /// The verb; `loopback`: the person agreed that Raft labs may run on the machine itself where it refuses namespaces.
 pub fn main(args: &[OsString], loopback: bool) -> ExitCode {
     if !std::io::stdin().is_terminal() || !std::io::stdout().is_terminal() {
-        eprintln!(
-            "terrarium: this is no terminal; try `terrarium run -- COMMAND`, or `terrarium --help`"
-        );
-        return ExitCode::from(2);
+        return fail("", &Message::new("screen-needs-terminal"), 2);
     }
+    // Print any warning about the settings now, before the screen takes over the terminal.
+    Settings::load();
     match (Outer { worlds: HashMap::new(), loopback }).run(args) {
         Ok(code) => ExitCode::from(code),
         Err(error) => fail("", &error, 5),

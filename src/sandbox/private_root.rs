@@ -352,7 +352,7 @@ fn furnish(taken: &[(Tree, PathBuf)], layers: &[(Tree, PathBuf)], fresh: bool) -
     terminals()?;
     if fresh {
         put("/etc/hosts", &machines::hosts_file())?;
-        put("/root/.bashrc", "complete -C lab lab\n")?;
+        put("/root/.bashrc", include_str!("../../assets/world.bashrc"))?;
         // The machine's /etc/profile sets PATH anew.
         put("/root/.profile", &format!("PATH={}:$PATH\n", shims::BIN))?;
         put("/etc/hostname", &format!("{}\n", machines::HOME_MACHINE))?;

@@ -7,9 +7,9 @@ use std::sync::LazyLock;
 
 use fluent_bundle::FluentValue;
 
+use crate::diagram::width::plain;
 use crate::i18n::Texts;
-use crate::tui::Settings;
-use crate::tui::width::plain;
+use crate::settings::Settings;
 
 /// Writes to standard output; a reader that went away (`| head`) is no failure. On a terminal no name does more than to be read.
 pub fn say(text: &str) {

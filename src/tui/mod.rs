@@ -37,20 +37,20 @@ pub mod recent_traffic;
 mod run;
 pub mod scene;
 mod screen_state;
-mod settings;
+
 pub mod shared_moment;
 pub mod shell;
 mod terminal;
 pub mod text;
-pub mod theme;
+
 mod update;
 mod view;
-pub mod width;
-pub mod wrap;
 
+pub use crate::diagram::{theme, width, wrap};
+pub use crate::settings::Settings;
 pub use action::{Action, Card, Effect, Verb};
 pub use run::{Demo, Gone, run};
 pub use screen_state::{PaneId, Place, Ui, digits};
-pub use settings::Settings;
+
 pub use update::update;
 pub use view::view;

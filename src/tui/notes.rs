@@ -12,11 +12,11 @@ use ratatui::backend::CrosstermBackend;
 use ratatui::text::{Line, Span, Text};
 
 use super::panes::guide::markdown;
-use super::settings::Settings;
 use super::text::Texts;
 use super::theme::{Paint, Theme};
 use crate::lab::session::Phase;
 use crate::lab::{Lab, Progress, View, vars};
+use crate::settings::Settings;
 
 /// How often the progress is looked at.
 const LOOK: Duration = Duration::from_millis(300);

@@ -34,9 +34,9 @@ use super::asciicast::Out;
 use super::host::Host;
 use super::pty::{self, Pty};
 use super::screen_state::Ui;
-use super::settings::Settings;
 use super::terminal::{Answer, Heard, Screen};
 use super::{update, view};
+use crate::settings::Settings;
 
 /// Why the screen ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,6 +82,10 @@ pub struct Demo {
 /// Runs the screen until the person leaves. The course is read after the first frame, on a thread of its own.
 pub fn run(host: Host, demo: Option<Demo>) -> io::Result<Gone> {
     let (mail, inbox) = mpsc::unbounded_channel();
+    let (settings, warning) = Settings::load_for_screen();
+    if let Some(warning) = warning {
+        let _ = mail.send(Mail::Act(Action::Replied(Err(warning))));
+    }
     let panics = mail.clone();
     let told = move |panic| drop(panics.send(Mail::Act(Action::Replied(Err(panic)))));
     let record = demo.as_ref().and_then(|demo| Some((&demo.lab, demo.record.as_ref()?)));
@@ -89,7 +93,7 @@ pub fn run(host: Host, demo: Option<Demo>) -> io::Result<Gone> {
     let mut screen = Screen::take(out, told)?;
     hang_up_with_the_terminal();
     let size = screen.terminal.size()?;
-    let settings = Settings::load();
+
     let ui = Ui::new(settings.texts(), settings.theme(false), (size.width, size.height), now());
     let world = World::default();
     screen.draw(|frame| view(&world, &ui, frame))?;
@@ -358,7 +362,11 @@ impl Loop {
             Effect::Aside(told, words) => self.aside(told, words),
             Effect::Tell(lab) => self.telling = Some(lab),
             Effect::Suspend => return self.suspend(),
-            Effect::Keep => self.settings.keep(&self.ui.texts, &self.ui.theme),
+            Effect::Keep => {
+                if let Err(error) = self.settings.try_keep(&self.ui.texts, &self.ui.theme) {
+                    return self.act(Action::Replied(Err(self.settings.warning(&error))));
+                }
+            }
             Effect::Redraw => self.screen.forget()?,
         }
         Ok(())

@@ -1,6 +1,6 @@
 //! A shared moment or lecture, looked at: the picture of any moment of it, without a world. It opens at the last one.
 
-use std::io;
+use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,15 +16,16 @@ use super::keys::{Where, find};
 use super::recent_traffic::FRAME;
 use super::run::hang_up_with_the_terminal;
 use super::screen_state::{Place, Ui};
-use super::settings::Settings;
 use super::terminal::{Answer, Heard, Screen, give_back};
 use super::theme::Paint;
 use super::update::LOOKS;
 use super::{update, view};
+use crate::i18n::Message;
 use crate::lab::Course;
+use crate::settings::Settings;
 use crate::world::date::now;
 use crate::world::moment::{self, Moment};
-use crate::world::{Event, What, World};
+use crate::world::{Event, What, World, journal};
 
 /// What was shared, and where one is in it.
 pub struct Replay {
@@ -37,7 +38,8 @@ pub struct Replay {
 impl Replay {
     /// What a file holds; one that is damaged says so.
     pub fn open(file: &Path, mut ui: Ui) -> io::Result<Self> {
-        let Moment { start: mut world, events, whole } = moment::read(file)?;
+        let Moment { start: mut world, events, whole } =
+            if file.is_dir() { read_journal(file)? } else { moment::read(file)? };
         let (mut past, mut typed) = (Past::of(events.len()), Vec::new());
         past.begin(&world);
         for event in events.into_iter().map(Arc::new) {
@@ -104,8 +106,12 @@ impl Replay {
 /// Plays a recording on the terminal until the person leaves.
 pub fn run(file: &Path) -> io::Result<()> {
     let settings = Settings::load();
-    let ui = Ui::new(settings.texts(), settings.theme(false), crossterm::terminal::size()?, now());
+    let size = crossterm::terminal::size().unwrap_or_default();
+    let ui = Ui::new(settings.texts(), settings.theme(false), size, now());
     let mut replay = Replay::open(file, ui)?;
+    if !io::stdout().is_terminal() {
+        return Err(io::Error::other(Message::new("screen-needs-terminal")));
+    }
     // What the lab is called, where one has it.
     let labs = Course::of_environment().map(|course| course.labs).unwrap_or_default();
     let lab = labs.into_iter().find(|lab| replay.ui.place == Place::Lab(lab.id.clone()));
@@ -142,4 +148,15 @@ pub fn run(file: &Path) -> io::Result<()> {
             }
         }
     }
+}
+
+/// Reads the journal in `folder`. The replay starts after its first event.
+fn read_journal(folder: &Path) -> io::Result<Moment> {
+    let (mut start, mut events) = (None, Vec::new());
+    journal::replay(folder, |world, event| match start {
+        None => start = Some(world.clone()),
+        Some(_) => events.push(event),
+    })?;
+    let start = start.ok_or_else(|| io::Error::other(Message::new("screen-empty-journal")))?;
+    Ok(Moment { start, events, whole: true })
 }

@@ -2,6 +2,7 @@
 //!
 //! The shell is bash with a start file of ours ([`words`]), whose prompt tells where typing begins and what came of a line.
 
+mod full_width;
 mod marks;
 
 use std::ffi::OsString;
@@ -11,6 +12,7 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
 use crate::world::What;
 
+pub(crate) use full_width::FullWidth;
 use marks::{Marks, Piece};
 
 /// The shell's start file.

@@ -14,13 +14,14 @@ use crossterm::event::{KeyCode, KeyEvent};
 use crate::lab::progress::State;
 use crate::lab::session::{Outcome, Phase, QuestionLine};
 use crate::lab::{Lang, View};
-use crate::world::World;
+use crate::world::{What, World};
 
 pub use menu::LOOKS;
 
 use super::action::{Action, Effect, Verb};
 use super::keys::{self, Where};
 use super::screen_state::{Matter, Place, Ui, Whole};
+use super::shell::FullWidth;
 use super::theme::Paint;
 
 /// For how long the letters of a word belong together, in microseconds.
@@ -93,6 +94,12 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
                 if ui.hall.is_some() && world.raft.nodes.is_empty() {
                     ui.shell.scroll(isize::try_from(ui.shell.gone()).unwrap_or(0));
                 }
+            }
+            if let Some(What::Typed { line, status: 1.., .. }) = typed.last()
+                && let Some(found) = FullWidth::find(line)
+            {
+                let hint = found.inline(&ui.texts);
+                ui.tell(Paint::Bright, hint);
             }
             effects.extend(typed.into_iter().map(Effect::Report));
         }

@@ -234,3 +234,10 @@ fn without_a_world_there_is_no_lab() {
     session.types("j\r").sees("leads term").types(LEADER).types("q").sees("0/10");
     session.types("j\r").sees("no namespaces here");
 }
+
+#[test]
+fn the_shell_of_run_points_at_a_full_width_character() {
+    let mut session = shell_in_a_folder();
+    session.types(&format!("clear; SHELL=/bin/bash {PROGRAM} run\r")).sees("server1:");
+    session.types("ls －l\r").sees("\n  ls －l\n     ^^\n").sees("U+FF0D");
+}

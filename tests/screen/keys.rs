@@ -449,3 +449,16 @@ fn a_lab_that_cannot_be_opened_says_why() {
     assert_eq!(stage.ui.place, Place::List);
     assert!(stage.draw().contains("try `terrarium doctor`"));
 }
+
+#[test]
+fn a_failed_command_with_a_full_width_character_gets_a_hint() {
+    let after = |line: &str, status: u8| {
+        let mut stage = Stage::lab("en", 120, 40);
+        stage.shell(&format!("\r\n\x1b]133;C;  1  {line}\x07\x1b]133;D;{status};/\x07")).draw()
+    };
+    let screen = after("grep '好，' a ｜ wc", 2);
+    assert!(screen.contains("a [｜] wc") && screen.contains("U+FF5C"), "{screen}");
+    assert!(after("ls\u{3000}", 127).contains("U+3000"));
+    assert!(!after("echo 好，", 0).contains("U+"), "the command succeeded");
+    assert!(!after("cat 文件", 1).contains("U+"), "Chinese letters are not mistakes");
+}

@@ -5,6 +5,7 @@ mod hall;
 mod keys;
 mod moments;
 mod past;
+mod settings;
 mod storage;
 mod storm;
 mod story;
@@ -261,4 +262,11 @@ fn too_small_a_terminal() {
 fn a_terminal_that_is_smaller_than_known() {
     let stage = Stage::lab("en", 200, 50);
     [(80, 24), (199, 50), (200, 49)].into_iter().for_each(|size| drop(stage.on(size)));
+}
+
+#[test]
+fn plain_text_cannot_reorder_its_line() {
+    let name = "a\u{202e}b\u{2066}c\u{200f}\x1b[2J\t张三\n";
+    let expected = "a\u{fffd}b\u{fffd}c\u{fffd}\u{fffd}[2J\t张三\n";
+    assert_eq!(terrarium::tui::width::plain(name), expected);
 }

@@ -536,3 +536,12 @@ help-demo-examples =
       terrarium demo --from FILE                a moment that somebody shared
 
     PgDn, on the keyboard or a presenter's remote, does the next thing, and PgUp goes back in time.
+# Starting the screen
+screen-needs-terminal = the screen needs a terminal; in a script, use `terrarium run -- COMMAND` (see `terrarium --help`)
+screen-no-demo = `{ $word }` is neither a lab nor a journal folder; `terrarium lab list` shows the labs
+screen-empty-journal = this folder does not contain a journal; use the `journal` folder of a world
+settings-unusable = warning: language and theme are not being loaded or saved: { $why }
+
+# Hints after a failed shell command
+full-width-character = This command contains { $found } ({ $code }), which the shell does not treat as { $ascii }. Switch your input method to English and type { $ascii } instead.
+full-width-space = This command contains a full-width or non-breaking space ({ $code }), which does not separate words in the shell. Replace it with an ordinary space.

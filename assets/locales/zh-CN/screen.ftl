@@ -525,3 +525,12 @@ sign-no = 拒绝
 sign-held = lab deliver n1#7
 sign-empty = 新 leader 上任时写进日志的一条空条目
 sign-lit = 亮的已经确定，暗的还没有。网络断开时，两边的节点分开画。
+# Starting the screen
+screen-needs-terminal = 交互界面需要在终端中运行；在脚本中请使用 `terrarium run -- 命令`（参见 `terrarium --help`）
+screen-no-demo = `{ $word }` 既不是实验，也不是事件日志目录；可用 `terrarium lab list` 查看所有实验
+screen-empty-journal = 该目录中没有事件日志；请指定某个世界的 `journal` 目录
+settings-unusable = 警告：无法读取或保存语言和配色设置：{ $why }
+
+# Hints after a failed shell command
+full-width-character = 命令中含有全角字符 { $found }（{ $code }），shell 不会把它当作 { $ascii }。请切换到英文输入法，改为输入 { $ascii }。
+full-width-space = 命令中含有全角空格或不换行空格（{ $code }），shell 不会用它分隔参数。请改用半角空格。

@@ -70,9 +70,10 @@ impl Marks {
             "B" => return Some(Piece::Prompt),
             "C" => {
                 // Its number in the history comes first.
-                let line =
-                    rest.trim_start().trim_start_matches(|c: char| c.is_ascii_digit() || c == '*');
-                self.runs = Some((line.replace('\r', "").trim().to_owned(), now, Vec::new()));
+                let line = rest
+                    .trim_ascii_start()
+                    .trim_start_matches(|c: char| c.is_ascii_digit() || c == '*');
+                self.runs = Some((line.replace('\r', "").trim_ascii().to_owned(), now, Vec::new()));
                 return Some(Piece::Runs);
             }
             "D" => self.lines += 1,

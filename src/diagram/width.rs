@@ -2,11 +2,16 @@
 
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-/// The text without what a terminal would act upon.
+/// Replaces control characters (except newline and tab) and bidirectional formatting characters
+/// with U+FFFD, so that the text can neither control a terminal nor reorder what follows it.
 pub fn plain(text: &str) -> String {
-    text.chars()
-        .map(|c| if c.is_control() && !['\n', '\t'].contains(&c) { '\u{fffd}' } else { c })
-        .collect()
+    let is_unsafe = |c: char| match c {
+        '\n' | '\t' => false,
+        '\u{61c}' | '\u{200e}' | '\u{200f}' => true,
+        '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
+        _ => c.is_control(),
+    };
+    text.chars().map(|c| if is_unsafe(c) { '\u{fffd}' } else { c }).collect()
 }
 
 /// How many columns a text takes.
