@@ -24,8 +24,10 @@ const ROOMS: &[(&str, &[&str])] = &[
     ("sandbox", &["world"]),
     ("keeper", &["sandbox", "world"]),
     ("lab", &["world", "raft", "union", "volume"]),
-    ("tui", &["world", "lab", "raft", "union", "volume", "container"]),
-    ("report", &["world", "lab", "tui", "raft", "union", "volume", "container"]),
+    ("diagram", &["world", "lab", "raft", "union", "volume", "container"]),
+    ("settings", &["world", "diagram"]),
+    ("tui", &["diagram", "settings", "world", "lab", "raft", "union", "volume", "container"]),
+    ("report", &["world", "lab", "tui", "diagram", "raft", "union", "volume", "container"]),
 ];
 
 /// What the pure rooms must not name: clock, sockets, disk, threads, chance, the runtime.
@@ -246,16 +248,33 @@ fn modules_named<'a>(
     resolved.filter_map(|name| all.get_key_value(&*name).map(|(name, _)| *name)).collect()
 }
 
-/// The pairs of files that import each other. A folder's `mod.rs` and what is in the folder are one module.
-fn circles(all: &BTreeMap<&str, String>) -> Vec<String> {
-    let named: BTreeMap<&str, BTreeSet<&str>> =
-        all.iter().map(|(file, source)| (*file, modules_named(file, source, all))).collect();
+/// Returns each group of files that import each other, directly or through other files.
+///
+/// Imports between a module and its own submodules are ignored: they form one unit.
+fn cycles(all: &BTreeMap<&str, String>) -> Vec<String> {
     let within =
         |inner: &str, outer: &str| outer.is_empty() || inner.starts_with(&format!("{outer}/"));
-    let pairs = named.iter().flat_map(|(a, names)| names.iter().map(move |b| (*a, *b)));
-    let pairs =
-        pairs.filter(|(a, b)| a < b && named[b].contains(a) && !within(a, b) && !within(b, a));
-    pairs.map(|(a, b)| format!("{a} and {b}")).collect()
+    let mut imports = BTreeMap::new();
+    for (file, source) in all {
+        let mut named = modules_named(file, source, all);
+        named.retain(|other| other != file && !within(file, other) && !within(other, file));
+        imports.insert(*file, named);
+    }
+    let mut reachable = BTreeMap::new();
+    for file in all.keys() {
+        let (mut seen, mut pending) = (BTreeSet::new(), vec![*file]);
+        while let Some(next) = pending.pop() {
+            pending.extend(imports[next].iter().copied().filter(|other| seen.insert(*other)));
+        }
+        reachable.insert(*file, seen);
+    }
+    let mut groups = BTreeSet::new();
+    for (file, reached) in &reachable {
+        let group: Vec<&str> =
+            reached.iter().copied().filter(|other| reachable[other].contains(file)).collect();
+        groups.extend((!group.is_empty()).then(|| group.join(", ")));
+    }
+    groups.into_iter().collect()
 }
 
 /// Whoever reads a file can read those that it needs first.
@@ -275,7 +294,7 @@ fn no_two_files_import_each_other() {
         .filter(|(file, _)| !file.contains("tests"))
         .collect();
     let all = texts.iter().map(|(file, source)| (module(file), without_tests(source))).collect();
-    let found = circles(&all);
+    let found = cycles(&all);
     assert!(found.is_empty(), "these import each other:\n{}", found.join("\n"));
 }
 
@@ -295,7 +314,7 @@ fn a_planted_circle_is_found() {
         "fn f() { crate::x::a::g() }",
         "#[cfg(test)]\nmod tests;\nuse super::a;",
     ] {
-        assert_eq!(circles(&all(circle)), ["x/a and x/b"], "{circle}");
+        assert_eq!(cycles(&all(circle)), ["x/a, x/b"], "{circle}");
     }
     for none in [
         "use super::X;",
@@ -303,7 +322,7 @@ fn a_planted_circle_is_found() {
         "#[cfg(test)]\nmod tests {\n    use super::super::a;\n}",
         "use std::a;",
     ] {
-        assert!(circles(&all(none)).is_empty(), "{none}");
+        assert!(cycles(&all(none)).is_empty(), "{none}");
     }
 }
 
@@ -334,4 +353,14 @@ fn a_planted_import_is_found() {
         let found = breaches(room, source);
         assert_eq!(found.into_iter().next().as_deref(), breach, "{room}: {source}");
     }
+}
+
+#[test]
+fn a_long_cycle_is_found_and_a_chain_is_not() {
+    let files = |last: &str| {
+        let sources = ["use crate::b;", "use crate::c;", "use crate::d;", last, "use crate::a;"];
+        ["a", "b", "c", "d", "e"].into_iter().zip(sources.map(String::from)).collect()
+    };
+    assert_eq!(cycles(&files("use crate::a;")), ["a, b, c, d"]);
+    assert!(cycles(&files("")).is_empty());
 }

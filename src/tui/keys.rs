@@ -153,8 +153,8 @@ pub fn key_of(place: Where, verb: Verb) -> String {
 mod tests {
     use std::collections::HashSet;
 
-    use super::super::text::Texts;
     use super::{Menu, TABLE, Typing, Verb, find, key_of};
+    use crate::i18n::Texts;
     use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
     /// In one place a key means one thing, and every row is told in both languages.

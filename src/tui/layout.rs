@@ -15,7 +15,8 @@ use ratatui::layout::Rect;
 
 use crate::world::World;
 
-use super::panes::{guide, order};
+use super::pane_order::order;
+use super::panes::guide;
 use super::scene::Scene;
 use super::screen_state::{PaneId, Place, Ui, WIDE, Whole};
 

@@ -22,18 +22,19 @@
 pub mod action;
 mod asciicast;
 pub mod demo;
-pub mod history;
+mod draw;
 pub mod host;
 mod key_row;
 pub mod keys;
 pub mod layout;
 pub mod notes;
 mod overlay;
+mod pane_order;
 pub mod panes;
 pub mod picture;
 pub mod presenter;
 pub mod pty;
-pub mod recent_traffic;
+
 mod run;
 pub mod scene;
 mod screen_state;
@@ -45,8 +46,9 @@ pub mod text;
 
 mod update;
 mod view;
+mod wake;
 
-pub use crate::diagram::{theme, width, wrap};
+pub use crate::diagram::{history, recent_traffic, theme, width, wrap};
 pub use crate::settings::Settings;
 pub use action::{Action, Card, Effect, Verb};
 pub use run::{Demo, Gone, run};

@@ -12,8 +12,8 @@ use ratatui::backend::CrosstermBackend;
 use ratatui::text::{Line, Span, Text};
 
 use super::panes::guide::markdown;
-use super::text::Texts;
 use super::theme::{Paint, Theme};
+use crate::i18n::Texts;
 use crate::lab::session::Phase;
 use crate::lab::{Lab, Progress, View, vars};
 use crate::settings::Settings;

@@ -3,6 +3,7 @@
 use ratatui::style::Style;
 use ratatui::text::Span;
 
+use crate::diagram;
 use crate::world::World;
 
 use super::recent_traffic::Pulse;
@@ -30,6 +31,22 @@ impl<'a> Scene<'a> {
             (&moment.world, moment.now, &moment.pulse)
         });
         Self { world, now, pulse, past: ui.moment.is_some() && (ui.lent || ui.replay), ui }
+    }
+
+    /// Converts this into the input of a diagram, without the lab step or the layout.
+    pub(super) fn for_diagram(&self) -> diagram::scene::Scene<'a> {
+        let ui = self.ui;
+        diagram::scene::Scene {
+            now: self.now,
+            moment: ui.moment.as_ref(),
+            past: self.past,
+            rewound: self.is_back(),
+            presenting: ui.hall.is_some(),
+            interactive: ui.lesson.is_some(),
+            selected: ui.node.as_deref(),
+            step_start: self.begun(),
+            ..diagram::scene::Scene::new(self.world, self.pulse, &ui.past, ui.texts, ui.theme)
+        }
     }
 
     /// Whether one has gone back from now; where all is past there is no now.

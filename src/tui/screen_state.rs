@@ -7,17 +7,17 @@ use crossterm::event::KeyEvent;
 
 use crate::lab::session::{CommandLine, Outcome, Phase, QuestionLine};
 use crate::lab::{Picture, View};
-use crate::world::{Name, World};
+use crate::world::Name;
 
 use super::action::{Card, Verb};
-use super::demo::{Hall, NOTES, Typing};
+use super::demo::{Hall, Typing};
 use super::history::{Moment, Past, Play};
-use super::picture::request;
-use super::recent_traffic::{FRAME, Pulse};
+
+use super::recent_traffic::Pulse;
 use super::shell::Shell;
-use super::text::Texts;
 use super::theme::{Paint, Theme};
 use super::width::columns;
+use crate::i18n::Texts;
 
 /// From this many columns on the guide stands beside the picture.
 pub const WIDE: u16 = 120;
@@ -333,23 +333,6 @@ impl Ui {
         let text = text.into();
         let until = self.now + NOTICE * columns(&text).max(60) as u64;
         self.notice = Some(Notice { text, paint, until });
-    }
-
-    /// The wall time at which the screen must be drawn again though nothing happened, if it must.
-    pub fn wakes(&self, world: &World) -> Option<u64> {
-        let lab = matches!(self.place, Place::Lab(_));
-        let seen = lab && self.layout(world).panes.iter().any(|p| p.0 == PaneId::Cluster);
-        let next =
-            (seen && self.moment.is_none()).then(|| self.pulse.next(world, self.now)).flatten();
-        let letter = self.typing.as_ref().map(|typing| typing.next);
-        let due = self.hall.as_ref().map(|hall| hall.ended + NOTES);
-        next.into_iter()
-            .chain(self.notice.as_ref().map(|n| n.until))
-            .chain(request::fades(world).filter(|at| *at > self.now))
-            .chain(letter)
-            .chain(due.filter(|at| *at > self.now))
-            .chain(self.plays.as_ref().map(|_| self.now + FRAME))
-            .min()
     }
 }
 

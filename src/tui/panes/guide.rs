@@ -13,15 +13,16 @@ use ratatui::text::{Line, Span};
 
 use crate::lab::View;
 use crate::lab::session::{CommandLine, Outcome, Phase, ProbeLine, QuestionLine};
+use crate::tui::draw::{ground, margin, put_lines, scrolled};
+use crate::tui::scene::Scene;
 use crate::tui::screen_state::{Matter, Page as Over, digits};
 use crate::tui::theme::Paint;
 use crate::tui::wrap::wrap;
 
-pub use demo::{ASKED, asks, rows as hall};
+pub use crate::diagram::caption::ASKED;
+pub use demo::{asks, rows as hall};
 pub use markdown::markdown;
 use markdown::{Turn, behind, command};
-
-use super::{Scene, ground, margin, put_lines, scrolled};
 
 /// Draws the guide in its place. What one answers is always seen, whatever is told over it.
 pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {

@@ -5,11 +5,11 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier, Style};
 
 use crate::tui::action::Verb;
+use crate::tui::draw::{ground, put};
+use crate::tui::scene::Scene;
 use crate::tui::screen_state::{Offer, Ui};
 use crate::tui::theme::Paint;
 use crate::tui::width::{columns, head};
-
-use super::{Scene, ground, put};
 
 /// Draws the shell.
 pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {

@@ -3,14 +3,12 @@
 use ratatui::text::Line;
 
 use super::Page;
+use crate::diagram::caption::ASKED;
 use crate::lab::session::{Outcome, Phase};
 use crate::tui::action::Wish;
 use crate::tui::presenter::Next;
 use crate::tui::scene::Scene;
 use crate::tui::theme::Paint;
-
-/// Rows for the question to the hall, below the first.
-pub const ASKED: u16 = 2;
 
 /// Whether the hall is asked something, or told what came of it.
 pub fn asks(scene: &Scene<'_>) -> bool {

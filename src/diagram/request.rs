@@ -8,11 +8,12 @@ use ratatui::layout::Rect;
 use ratatui::style::Modifier;
 
 use super::canvas::Canvas;
+use super::caption::say;
+use super::headline::Sentences;
 use super::name_table::beside;
-use super::{Sentences, say};
-use crate::tui::scene::Scene;
-use crate::tui::theme::Paint;
-use crate::tui::width::{columns, left};
+use super::scene::Scene;
+use super::theme::Paint;
+use super::width::{columns, left};
 use crate::world::World;
 use crate::world::volume::Step;
 
@@ -30,7 +31,7 @@ const LOOK: u64 = 20_000_000;
 
 /// The steps of the youngest request of which one knows what it asks. What the lab's step was prepared with is none of the person's.
 fn last<'a>(scene: &Scene<'a>) -> Vec<&'a Step> {
-    let is_new = |step: &&Step| step.at > scene.begun().1;
+    let is_new = |step: &&Step| step.at > scene.step_start.1;
     let steps: Vec<&Step> = scene.world.volume.steps.iter().filter(is_new).collect();
     let requests: BTreeSet<u64> = steps.iter().map(|step| step.request).collect();
     let of = |request: u64| {
@@ -65,7 +66,7 @@ pub fn to<'a>(scene: &Scene<'a>, brick: &str) -> Option<(&'a str, &'a str, bool)
 
 /// What is asked, in a plain word where there is one.
 pub fn word(scene: &Scene<'_>, fop: &str) -> String {
-    scene.ui.texts.find(&format!("fop-{fop}")).unwrap_or_else(|| fop.to_owned())
+    scene.texts.find(&format!("fop-{fop}")).unwrap_or_else(|| fop.to_owned())
 }
 
 /// What is asked, and of which file.
@@ -76,8 +77,8 @@ fn subject<'a>(steps: &[&'a Step]) -> Option<(&'a str, &'a str)> {
 
 /// Draws the stations, and below them the bricks.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
-    let mut canvas = Canvas::new(scene.ui.theme, scene.pane(), area, buffer);
-    let (steps, texts) = (last(scene), &scene.ui.texts);
+    let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
+    let (steps, texts) = (last(scene), &scene.texts);
     let Some((what, path)) = subject(&steps) else {
         say(
             &mut canvas,
@@ -122,7 +123,7 @@ fn station(
     step: Option<&Step>,
     here: bool,
 ) {
-    let (theme, texts) = (canvas.theme, &scene.ui.texts);
+    let (theme, texts) = (canvas.theme, &scene.texts);
     let style = match step {
         _ if here => theme.on(Paint::Ink, Paint::Bright).add_modifier(Modifier::BOLD),
         Some(_) => theme.on(Paint::Ink, Paint::Lit(colour)).add_modifier(Modifier::BOLD),

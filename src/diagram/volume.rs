@@ -11,14 +11,16 @@ use ratatui::style::Modifier;
 use ratatui::text::Line;
 
 use super::canvas::Canvas;
+use super::caption::say;
+use super::headline::Sentences;
 use super::name_table::{Cell, beside, surplus};
-use super::{Sentences, large_node, node_box, request, say};
+use super::scene::Scene;
+use super::theme::Paint;
+use super::width::{clip, columns, gap, left, tail};
+use super::wrap::wrap;
+use super::{large_node, node_box, request};
 use crate::i18n::size;
 use crate::raft::Term;
-use crate::tui::scene::Scene;
-use crate::tui::theme::Paint;
-use crate::tui::width::{clip, columns, gap, left, tail};
-use crate::tui::wrap::wrap;
 use crate::volume::definition::{Brick, Status, Volume};
 use crate::volume::replicate::{Kids, Shape};
 use crate::world::volume::{Copies, Copy};
@@ -30,7 +32,7 @@ const LEAST: u16 = 17;
 
 /// Draws the servers, with what the volume in which something happened last has on them.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
-    let mut canvas = Canvas::new(scene.ui.theme, scene.pane(), area, buffer);
+    let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let (sentences, paint): (_, fn(&mut Canvas<'_>, &Scene<'_>, Rect)) =
         match scene.world.volume.latest() {
             Some(volume) => (sentences(scene, volume), bricks),
@@ -60,7 +62,7 @@ fn managers<'a>(scene: &Scene<'a>) -> (Vec<&'a str>, impl Fn(&str, &str) -> bool
 /// How far the pool is.
 fn acquaintance(scene: &Scene<'_>) -> Sentences {
     let (servers, knows) = managers(scene);
-    let texts = &scene.ui.texts;
+    let texts = &scene.texts;
     let alone: Vec<&str> =
         servers.iter().copied().filter(|a| !servers.iter().any(|b| knows(a, b))).collect();
     let id = match (servers.len(), alone.len()) {
@@ -93,7 +95,7 @@ fn pool(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
             if known.is_empty() { scene.of(ink) } else { ground }.add_modifier(Modifier::BOLD);
         canvas.fit(x, at.y + 1, room, server, strong);
         let words = if known.is_empty() { "pool-alone" } else { "pool-knows" };
-        let words = scene.ui.texts.with(words, &[("who", scene.ui.texts.list(&known).into())]);
+        let words = scene.texts.with(words, &[("who", scene.texts.list(&known).into())]);
         let words = wrap(&Line::from(words), room.into());
         for (line, y) in words.iter().zip(at.y + 2..at.bottom()) {
             canvas.fit(x, y, room, &line.to_string(), ground);
@@ -154,7 +156,7 @@ pub fn bricks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
 
 /// Whether all is drawn large: for a hall, or because there is so much room.
 fn is_far(canvas: &Canvas<'_>, scene: &Scene<'_>) -> bool {
-    scene.ui.hall.is_some() || canvas.area.height > 30
+    scene.presenting || canvas.area.height > 30
 }
 
 /// The mount, over all of them.
@@ -175,7 +177,7 @@ fn roof(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, at: Rect) {
         _ => (canvas.theme.on(Paint::Ink, Paint::Lit(1)), "volume-volume"),
     };
     canvas.fill(at, style);
-    let words = scene.ui.texts.with(id, &[("volume", volume.name.as_str().into())]);
+    let words = scene.texts.with(id, &[("volume", volume.name.as_str().into())]);
     let name = mount.unwrap_or(&volume.name);
     let wide = u16::try_from(columns(name) + 1 + columns(&words)).unwrap_or(u16::MAX);
     let x = at.x + at.width.saturating_sub(wide) / 2;
@@ -296,7 +298,7 @@ fn contents(
     files.truncate(files.len() - more);
     files.sort_by(|a, b| a.0.cmp(&b.0));
     if more > 0 && rows > 0 {
-        let more = scene.ui.texts.with("more-names", &[("n", more.into())]);
+        let more = scene.texts.with("more-names", &[("n", more.into())]);
         canvas.fit(at.x, at.bottom() - 1, at.width, &more, scene.of(Paint::Text));
     }
     // With air between them; in a hall the bars are higher where there is room.
@@ -410,7 +412,7 @@ pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
 
 /// What goes on with a volume, and what its bricks missed.
 fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
-    let (texts, files) = (&scene.ui.texts, scene.world.volume.copies(volume));
+    let (texts, files) = (&scene.texts, scene.world.volume.copies(volume));
     let hosts = |is: &dyn Fn(usize) -> bool| {
         let hosts = volume
             .bricks

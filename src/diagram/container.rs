@@ -5,21 +5,23 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
 use super::canvas::Canvas;
+use super::caption::{AIRY, last, say};
+use super::describe::container_state;
+use super::headline::Sentences;
 use super::name_table::Head;
-use super::{AIRY, Sentences, last, say, union, volume};
+use super::scene::Scene;
+use super::theme::Paint;
+use super::width::{columns, left};
+use super::{union, volume};
 use crate::container::Mounted;
 use crate::i18n::size;
-use crate::tui::panes::events::container_state;
-use crate::tui::scene::Scene;
-use crate::tui::theme::Paint;
-use crate::tui::width::{columns, left};
 use crate::world::What;
 use crate::world::container::Container;
 use crate::world::union::Mount;
 
 /// Draws them all.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
-    let mut canvas = Canvas::new(scene.ui.theme, scene.pane(), area, buffer);
+    let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let containers = &scene.world.container.containers;
     let mut rest = say(&mut canvas, scene, sentences(scene));
     let wide = containers.keys().map(|name| columns(name)).max().unwrap_or(0) + 2;
@@ -32,7 +34,7 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         containers.iter().filter_map(|(name, c)| Some((name, c, union_of(scene, name, c)?)));
     match unions.max_by_key(|(.., mount)| mount.at) {
         Some((name, container, mount)) => {
-            let name = [name.clone(), container_state(&scene.ui.texts, &container.state)];
+            let name = [name.clone(), container_state(&scene.texts, &container.state)];
             let seen = Head { name, below: scene.tr("container-sees"), colour: None };
             union::layers(&mut canvas, scene, rest, seen, mount);
         }
@@ -85,7 +87,7 @@ fn sentences(scene: &Scene<'_>) -> Sentences {
     let name = wrong.map_or("", String::as_str);
     let blanks =
         [("name", name.into()), ("count", containers.len().into()), ("running", running.into())];
-    let say = |id: &str| scene.ui.texts.with(id, &blanks);
+    let say = |id: &str| scene.texts.with(id, &blanks);
     let why = last(scene, |what| matches!(what, What::Container(_)));
     Sentences { head: say("container-room"), rest: say(rest), why }
 }
@@ -118,18 +120,18 @@ fn one(
         _ if is_old => scene.tr("container-old-root"),
         _ if other.is_some() => {
             let other = other.map_or("", String::as_str);
-            scene.ui.texts.with("container-other-root", &[("other", other.into())])
+            scene.texts.with("container-other-root", &[("other", other.into())])
         }
         (Some((_, bytes, _)), ..) => {
-            scene.ui.texts.with("container-own", &[("bytes", size(*bytes).into())])
+            scene.texts.with("container-own", &[("bytes", size(*bytes).into())])
         }
         (None, Some(_), _) => scene.tr("container-nothing"),
         (None, None, Some(template)) => format!("{template} {}", size(container.bytes)),
         _ => String::new(),
     };
     let inside = container.attached.values().map(|command| command.join(" ")).next();
-    let inside = inside
-        .map(|command| scene.ui.texts.with("container-inside", &[("command", command.into())]));
+    let inside =
+        inside.map(|command| scene.texts.with("container-inside", &[("command", command.into())]));
     let mut y = area.y;
     let mut row = |canvas: &mut Canvas<'_>, words: &[(&str, Style)]| {
         let mut x = area.x + 1;
@@ -139,7 +141,7 @@ fn one(
         }
         y += 1;
     };
-    let state = left(&container_state(&scene.ui.texts, &container.state), 8);
+    let state = left(&container_state(&scene.texts, &container.state), 8);
     let words = [(name, style), (&state, scene.of(Paint::Text)), (&has, scene.of(Paint::Dim))];
     row(
         canvas,
@@ -158,10 +160,12 @@ fn one(
             }
             "fuse.glusterfs" => ("container-volume", Paint::Good),
             // Who is asked finds out.
-            _ if !scene.ui.wonders() && is_brick(scene, mounted) => ("container-wrong", Paint::Bad),
+            _ if !scene.guidance.question_open && is_brick(scene, mounted) => {
+                ("container-wrong", Paint::Bad)
+            }
             _ => ("container-mount", Paint::Dim),
         };
-        let what = scene.ui.texts.with(id, &[("source", mounted.source.as_str().into())]);
+        let what = scene.texts.with(id, &[("source", mounted.source.as_str().into())]);
         let target = format!("  {}", mounted.target);
         row(
             canvas,

@@ -2,8 +2,8 @@
 
 use super::log;
 use super::node_box::{Light, Part};
+use super::scene::Scene;
 use crate::raft::{EntryView, Role, Term};
-use crate::tui::scene::Scene;
 use crate::world::World;
 use crate::world::raft::Node;
 use crate::world::world_state::State;
@@ -59,7 +59,7 @@ pub fn copies(world: &World, name: &str, leader: &Node) -> Vec<String> {
 
 /// What the plate of a node says; with its log where that has no pane of its own.
 pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face {
-    let (world, texts) = (scene.world, &scene.ui.texts);
+    let (world, texts) = (scene.world, &scene.texts);
     let words = |id: &str| Part::Words(texts.get(id));
     let face = |role: &str, light, parts: [Part; 2]| Face {
         role: role.into(),
@@ -126,7 +126,7 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
 
 /// The election timer, running out; at full speed whom the node hears, for its timer is set back all the time.
 fn timer(scene: &Scene<'_>, node: &Node) -> Part {
-    let texts = &scene.ui.texts;
+    let texts = &scene.texts;
     if scene.world.is_fast() {
         return Part::Words(match &node.leader {
             Some(leader) => texts.with("plate-hears", &[("leader", leader.as_str().into())]),

@@ -7,12 +7,12 @@ use std::ops::Range;
 use ratatui::layout::Rect;
 
 use super::canvas::Canvas;
+use super::scene::Scene;
+use super::theme::Paint;
 use super::union::{colour, short};
+use super::width::{columns, left};
 use crate::i18n::Texts;
 use crate::raft::Term;
-use crate::tui::scene::Scene;
-use crate::tui::theme::Paint;
-use crate::tui::width::{columns, left};
 use crate::world::World;
 use crate::world::storage_era::{Storage, StorageEra};
 
@@ -35,18 +35,17 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     if scene.past {
         now = format!("{}/{now}", clock(world, scene.now));
     }
-    let frozen = world.frozen && scene.ui.hall.is_some();
+    let frozen = world.frozen && scene.presenting;
     if frozen {
         now = format!(" {} {now}", scene.tr("clock-frozen"));
     }
     let room = usize::from(area.width).saturating_sub(columns(&now));
-    let mut spans = spans(world, &scene.ui.texts);
+    let mut spans = spans(world, &scene.texts);
     // Before the nodes began anew others led: that time is told as it was then.
     let anew = |now| spans.first().is_none_or(|first| first.time.start > now);
-    let then = scene.ui.moment.as_ref().filter(|moment| scene.past && anew(moment.now));
-    let then = then
-        .map(|moment| self::spans(&moment.world, &scene.ui.texts))
-        .filter(|then| !then.is_empty());
+    let then = scene.moment.filter(|moment| scene.past && anew(moment.now));
+    let then =
+        then.map(|moment| self::spans(&moment.world, &scene.texts)).filter(|then| !then.is_empty());
     spans = then.unwrap_or(spans);
     let y = area.bottom().saturating_sub(1);
     let mut x = area.x;

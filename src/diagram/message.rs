@@ -3,10 +3,10 @@
 
 use ratatui::style::{Modifier, Style};
 
+use super::theme::{Paint, Theme};
+use super::width::clip;
 use crate::i18n::Texts;
 use crate::raft::{Index, Term};
-use crate::tui::theme::{Paint, Theme};
-use crate::tui::width::clip;
 use crate::world::event::Message;
 
 /// The longest text of a pill, in columns.

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use ratatui::buffer::Buffer;
+use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 
-use crate::tui::panes::fill;
-use crate::tui::theme::{Paint, Theme};
-use crate::tui::width::{clip, columns};
+use super::theme::{Paint, Theme};
+use super::width::{clip, columns};
 
 /// A point of the mask: two to a column, four to a row.
 pub type Dot = (f64, f64);
@@ -82,5 +81,16 @@ impl<'a> Canvas<'a> {
             let glyph = char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ');
             self.put(x, y, glyph.encode_utf8(&mut [0; 4]), style);
         }
+    }
+}
+
+/// Empty cells of one style.
+pub fn fill(buffer: &mut Buffer, area: Rect, style: Style) {
+    let area = area.intersection(buffer.area);
+    let mut empty = Cell::EMPTY;
+    empty.set_style(style);
+    for row in area.rows().filter(|row| !row.is_empty()) {
+        let first = buffer.index_of(row.x, row.y);
+        buffer.content[first..first + usize::from(row.width)].fill(empty.clone());
     }
 }

@@ -3,11 +3,11 @@
 use fluent_bundle::FluentValue;
 use serde_json::Value;
 
+use super::theme::Paint;
 use crate::container::ContainerEvent;
 use crate::i18n::Texts;
 use crate::i18n::size;
 use crate::raft::{EntryView, RaftEvent, Role};
-use crate::tui::theme::Paint;
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, LinkRule, Process};
 use crate::world::{Event, What};

@@ -7,8 +7,8 @@ use ratatui::style::{Modifier, Style};
 use super::canvas::Canvas;
 use super::node_box::{self, Light, Part};
 use super::node_state::Face;
-use crate::tui::scene::Scene;
-use crate::tui::theme::Paint;
+use super::scene::Scene;
+use super::theme::Paint;
 
 /// The digits, three squares wide and five high: a row is three bits.
 const DIGITS: [[u8; 5]; 10] = [
@@ -36,7 +36,7 @@ pub fn stand(
     let y = area.y + (area.height - 5) / 2;
     let x = self::name(canvas, (area.x + 2, y), name, ground);
     let room = area.right().saturating_sub(x + 2);
-    let term = scene.ui.texts.with("plate-term", &[("term", face.term.into())]);
+    let term = scene.texts.with("plate-term", &[("term", face.term.into())]);
     let bold = Modifier::BOLD;
     // A candidate's first row is lit.
     let role = if face.light == Some(Light::Top) { first } else { ground };

@@ -9,12 +9,12 @@ use super::canvas::Canvas;
 use super::message::{self, Said};
 use super::message_path::Way;
 use super::partition::Ground;
+use super::recent_traffic::{Flight, Spot};
+use super::scene::Scene;
 use crate::raft::Role;
-use crate::tui::recent_traffic::{Flight, Spot};
-use crate::tui::scene::Scene;
-use crate::tui::screen_state::Offer;
-use crate::tui::theme::Paint;
-use crate::tui::width::columns;
+
+use super::theme::Paint;
+use super::width::columns;
 use crate::world::event::LinkRule;
 
 /// Where a way that is cut ends: its share.
@@ -78,7 +78,7 @@ impl Traffic<'_> {
 
     /// What a link does to its messages stands on it.
     fn rules(&mut self, canvas: &mut Canvas<'_>) {
-        let texts = &self.scene.ui.texts;
+        let texts = &self.scene.texts;
         for (from, to, rule) in &self.scene.world.links.rules {
             let Some(way) = self.way(from, to) else { continue };
             self.sparse(canvas, &way, (from, to));
@@ -102,7 +102,7 @@ impl Traffic<'_> {
 
     /// One pill a way and direction, the newest that says something. An answer takes the place of its question.
     fn messages(&mut self, canvas: &mut Canvas<'_>) {
-        let (world, ui) = (self.scene.world, self.scene.ui);
+        let (world, scene) = (self.scene.world, self.scene);
         let (held, moving): (Vec<_>, Vec<_>) = self
             .scene
             .pulse
@@ -132,7 +132,7 @@ impl Traffic<'_> {
                 continue;
             }
             let term = message::term(&flight.message);
-            let (text, style) = flight.said.pill(&ui.texts, ui.theme, term);
+            let (text, style) = flight.said.pill(&scene.texts, scene.theme, term);
             let trail = flight.said.trail(term);
             let Some(way) = self.way(from, to) else {
                 self.strand(canvas, from, to, trail);
@@ -158,7 +158,7 @@ impl Traffic<'_> {
     /// What is held waits at the door of whom it is for, under the name that `lab deliver` takes; of `count` on one way the oldest, which
     /// goes first. What the guide lets go next is lit.
     fn waits(&mut self, flight: &Flight, count: usize) {
-        let (ui, to) = (self.scene.ui, &flight.message.to);
+        let (scene, to) = (self.scene, &flight.message.to);
         let door = |ground: &Ground| {
             Some((ground.area, ground.plates.iter().find(|plate| plate.0 == *to)?.1))
         };
@@ -168,7 +168,7 @@ impl Traffic<'_> {
             .find_map(door)
             .filter(|_| self.scene.world.may_arrive(&flight.message));
         let Some((ground, door)) = door else { return };
-        let next = if let Some(Offer::Line(line)) = ui.offer() { line } else { String::new() };
+        let next = &scene.guidance.suggested;
         let is_next = next.ends_with(&format!("--from {} --to {to}", flight.message.from));
         let (ink, paint) = if is_next || !next.contains(" --to ") {
             (Paint::Ink, Paint::Text)
@@ -177,10 +177,10 @@ impl Traffic<'_> {
         };
         let more = if count > 1 { format!("+{} ", count - 1) } else { String::new() };
         // From the last row nobody reads a name; what goes next is enough.
-        let text = match ui.hall {
-            None => format!(" {} {more}", flight.waits(&ui.texts)),
-            Some(_) if is_next => format!(" ▮▮ {} ", flight.said.words(&ui.texts)),
-            Some(_) => " ▮▮ ".into(),
+        let text = match scene.presenting {
+            false => format!(" {} {more}", flight.waits(&scene.texts)),
+            true if is_next => format!(" ▮▮ {} ", flight.said.words(&scene.texts)),
+            true => " ▮▮ ".into(),
         };
         let width = u16::try_from(columns(&text)).unwrap_or(u16::MAX);
         let x = door.x.min(ground.right().saturating_sub(width)).max(ground.x);
@@ -191,7 +191,7 @@ impl Traffic<'_> {
             let at = Rect { x, y, width, height: 1 };
             (!taken.iter().any(|taken| taken.intersects(at))).then_some(at)
         });
-        let style = ui.theme.on(ink, paint).add_modifier(Modifier::BOLD);
+        let style = scene.theme.on(ink, paint).add_modifier(Modifier::BOLD);
         self.pills.extend(at.map(|at| Pill { at, text, style }));
     }
 

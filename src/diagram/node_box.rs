@@ -5,9 +5,9 @@ use ratatui::style::Style;
 
 use super::canvas::Canvas;
 use super::log::{Cell, cell, entry};
+use super::theme::{Paint, Theme};
+use super::width::{clip, columns, left};
 use crate::raft::Term;
-use crate::tui::theme::{Paint, Theme};
-use crate::tui::width::{clip, columns, left};
 
 /// The columns for a row's part on the narrowest plate: of the logs the same is seen on all.
 const NARROW: u16 = 18;

@@ -2,12 +2,13 @@
 
 use fluent_bundle::FluentValue;
 
+use super::describe::describe;
+use super::events::{decides, matter, written};
 use super::node_state::{self, reaches};
 use super::partition;
+use super::scene::Scene;
 use crate::i18n::Texts;
 use crate::raft::{EntryView, RaftEvent, Role};
-use crate::tui::panes::events::{decides, describe, matter, written};
-use crate::tui::scene::Scene;
 use crate::world::event::LinkRule;
 use crate::world::raft::Node;
 use crate::world::{Event, Name, What, World};
@@ -36,17 +37,12 @@ pub fn sentences(scene: &Scene<'_>) -> Sentences {
         .flying
         .iter()
         .filter(|f| (f.held || world.frozen) && world.may_arrive(&f.message));
-    let may_go = || {
-        let next =
-            scene.ui.lesson.as_ref().map(|lesson| lesson.next_command(scene.ui.texts.lang()));
-        next.is_some_and(|next| next.is_none_or(|next| next.line.starts_with("lab deliver")))
-    };
-    match held.next().filter(|_| said.why.is_empty() && may_go()) {
+    match held.next().filter(|_| said.why.is_empty() && scene.guidance.may_suggest_delivery) {
         None => said,
         Some(first) => {
             let blanks =
                 [("held", (1 + held.count()).into()), ("id", first.message.id.as_str().into())];
-            Sentences { why: scene.ui.texts.with("say-held", &blanks), ..said }
+            Sentences { why: scene.texts.with("say-held", &blanks), ..said }
         }
     }
 }
@@ -55,7 +51,7 @@ pub fn sentences(scene: &Scene<'_>) -> Sentences {
 fn now(scene: &Scene<'_>) -> Sentences {
     let world = scene.world;
     let say = |id: &str, blanks: Blanks<'_>| {
-        if id.is_empty() { String::new() } else { scene.ui.texts.with(id, blanks) }
+        if id.is_empty() { String::new() } else { scene.texts.with(id, blanks) }
     };
     let of = |role| {
         let mut nodes: Vec<(&Name, &Node)> = world
@@ -130,7 +126,7 @@ fn now(scene: &Scene<'_>) -> Sentences {
 /// What was done last, if it was by a key, in the words of the shell; for a while. Who reads a report has no keys.
 pub fn done<'a>(scene: &Scene<'a>) -> Option<&'a str> {
     let last = scene.world.recent.iter().rev().find(|event| event.what.is_act());
-    match &last.filter(|event| scene.now < event.at + DONE && scene.ui.lesson.is_some())?.what {
+    match &last.filter(|event| scene.now < event.at + DONE && scene.interactive)?.what {
         What::Command { text, by, refused: None } if by == "screen" => Some(text),
         _ => None,
     }
@@ -138,8 +134,8 @@ pub fn done<'a>(scene: &Scene<'a>) -> Option<&'a str> {
 
 /// What was decided just before the moment of the past that one looks at, or that the picture lingers at.
 pub fn decided(scene: &Scene<'_>) -> Option<Sentences> {
-    let event = scene.ui.past.decided(scene.ui.moment.as_ref()?)?;
-    let rest = verdict(scene, event).unwrap_or_else(|| describe(&scene.ui.texts, event).1);
+    let event = scene.history.decided(scene.moment?)?;
+    let rest = verdict(scene, event).unwrap_or_else(|| describe(&scene.texts, event).1);
     Some(Sentences { head: scene.tr("decided"), rest, why: String::new() })
 }
 
@@ -147,8 +143,8 @@ pub fn decided(scene: &Scene<'_>) -> Option<Sentences> {
 pub fn verdict(scene: &Scene<'_>, event: &Event) -> Option<String> {
     // What is removed was there until then.
     let removes = matches!(event.what, What::Raft(RaftEvent::Truncated { .. }));
-    let then = scene.ui.past.at(event.seq - u64::from(removes))?.world;
-    if decides(&then, event) { told(&scene.ui.texts, &then, event) } else { None }
+    let then = scene.history.at(event.seq - u64::from(removes))?.world;
+    if decides(&then, event) { told(&scene.texts, &then, event) } else { None }
 }
 
 fn told(texts: &Texts, world: &World, event: &Event) -> Option<String> {
@@ -212,7 +208,7 @@ fn election(
     leads: Option<(&Name, &Node)>,
     numbers: Blanks<'_>,
 ) -> Sentences {
-    let (texts, need) = (&scene.ui.texts, node_state::majority(scene.world));
+    let (texts, need) = (&scene.texts, node_state::majority(scene.world));
     let running = scene.world.raft.nodes.keys().filter(|name| scene.world.runs(name)).count();
     let term = candidates[0].1.term;
     let rivals: Vec<&str> =
@@ -254,12 +250,12 @@ pub fn missing_majority(scene: &Scene<'_>, world: &World) -> Option<String> {
     let (need, all) = (node_state::majority(world), world.raft.nodes.len());
     let blanks =
         [("most", node_state::minority(world)?.into()), ("need", need.into()), ("all", all.into())];
-    Some(scene.ui.texts.with("why-majority", &blanks))
+    Some(scene.texts.with("why-majority", &blanks))
 }
 
 /// One leader, and what it waits for.
 fn reign(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
-    let (world, texts) = (scene.world, &scene.ui.texts);
+    let (world, texts) = (scene.world, &scene.texts);
     let (need, all) = (node_state::majority(world), world.raft.nodes.len());
     let reaches = reaches(world, name);
     let have = node_state::copies(world, name, leader).len();

@@ -6,9 +6,9 @@ use ratatui::style::{Modifier, Style};
 
 use super::canvas::Canvas;
 use super::node_box;
+use super::theme::{Paint, Theme};
+use super::width::{columns, left, tail};
 use crate::raft::Term;
-use crate::tui::theme::{Paint, Theme};
-use crate::tui::width::{columns, left, tail};
 
 /// The least columns of one.
 const LEAST: usize = 7;

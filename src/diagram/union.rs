@@ -4,10 +4,11 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use super::canvas::Canvas;
+use super::caption::{last, say};
+use super::headline::Sentences;
 use super::name_table::{self, Cell, Head, surplus};
-use super::{Sentences, last, say};
+use super::scene::Scene;
 use crate::raft::Term;
-use crate::tui::scene::Scene;
 use crate::union::{BranchInfo, UnionEvent};
 use crate::world::disks::UnionName;
 use crate::world::storage_era::{Storage, StorageEra};
@@ -16,7 +17,7 @@ use crate::world::{What, World};
 
 /// Draws the union in which something happened last.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
-    let mut canvas = Canvas::new(scene.ui.theme, scene.pane(), area, buffer);
+    let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let mounts = &scene.world.union.mounts;
     let Some((at, mount)) = mounts.iter().max_by_key(|(_, mount)| mount.at) else {
         let rest = scene.tr("union-empty");
@@ -24,7 +25,7 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         return;
     };
     let why = last(scene, |what| matches!(what, What::Union(_)));
-    let head = scene.ui.texts.with("union-head", &[("branches", mount.branches.len().into())]);
+    let head = scene.texts.with("union-head", &[("branches", mount.branches.len().into())]);
     let rest = say(&mut canvas, scene, Sentences { head, rest: scene.tr("union-rest"), why });
     let name = at.trim_end_matches('/').rsplit('/').next().unwrap_or(at).to_owned();
     let seen = Head { name: [name, String::new()], below: scene.tr("union-seen"), colour: None };
@@ -58,7 +59,7 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
     let (names, more) = names(scene, mount, name_table::rows(area));
     let mut rows: Vec<Vec<Cell>> = names.into_iter().map(row).collect();
     rows.extend((more > 0).then(|| {
-        let more = scene.ui.texts.with("more-names", &[("n", more.into())]);
+        let more = scene.texts.with("more-names", &[("n", more.into())]);
         std::iter::once(Cell::Dim(more)).chain(mount.branches.iter().map(|_| Cell::Empty)).collect()
     }));
     name_table::draw(canvas, area, &heads, &rows);
@@ -106,8 +107,7 @@ fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cel
 /// The names for so many rows, and how many more there are: those of which the step speaks, then those that changed last, then those in
 /// which layers differ, then what lies on top.
 fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a UnionName>, usize) {
-    let goal =
-        scene.ui.lesson.as_ref().map(|view| view.goal(scene.ui.texts.lang())).unwrap_or_default();
+    let goal = &scene.guidance.goal;
     let is_meant = |name: &UnionName| {
         goal.split('`').any(|word| word.trim_matches('/') == name.path.trim_matches('/'))
     };

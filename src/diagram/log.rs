@@ -6,10 +6,10 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
 use super::canvas::Canvas;
+use super::theme::{Paint, Theme};
+use super::width::{clip, columns, head, left};
 use crate::i18n::Texts;
 use crate::raft::{EntryView, Index, Term};
-use crate::tui::theme::{Paint, Theme};
-use crate::tui::width::{clip, columns, head, left};
 use crate::world::World;
 use crate::world::raft::Node;
 

@@ -7,16 +7,16 @@ use super::canvas::Canvas;
 use super::log::cell;
 use super::message::Said;
 use super::node_box::{self, Light, Part};
+use super::scene::Scene;
+use super::theme::Paint;
 use crate::raft::Term;
-use crate::tui::scene::Scene;
-use crate::tui::theme::Paint;
 
 /// The term of the examples.
 const TERM: Term = 2;
 
 /// Draws them; 78 columns and 20 rows are enough.
 pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
-    let texts = &scene.ui.texts;
+    let texts = &scene.texts;
     let area = canvas.area;
     let text = |id: &str| texts.get(id);
     let names = |names: &[&str]| names.iter().map(|n| (*n).to_owned()).collect();
@@ -61,7 +61,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
         let face =
             super::node_state::Face { role, term: TERM, light: Some(light), parts: parts.into() };
         let at = place(i);
-        super::stand(canvas, scene, name, at, &face);
+        super::node::draw(canvas, scene, name, at, &face);
         canvas.put(at.x + 2, at.y + 3, &text(meaning), scene.of(Paint::Dim));
     }
     let gone = super::node_state::Face {
@@ -72,25 +72,20 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     };
     node_box::ghost(canvas, place(4));
     canvas.settle();
-    super::stand(canvas, scene, "n5", place(4), &gone);
+    super::node::draw(canvas, scene, "n5", place(4), &gone);
     canvas.put(place(5).x, place(5).y, &text("sign-term"), scene.of(Paint::Text));
     for term in 1..=5 {
         let x = place(5).x + 4 * u16::try_from(term - 1).unwrap_or(0);
-        canvas.put(
-            x,
-            place(5).y + 2,
-            &format!(" {term} "),
-            cell(scene.ui.theme, term, true, false),
-        );
+        canvas.put(x, place(5).y + 2, &format!(" {term} "), cell(scene.theme, term, true, false));
     }
     messages(canvas, scene, Rect { y: area.y + 10, ..area });
     canvas.put(area.x, area.y + 18, &text("sign-lit"), scene.of(Paint::Text));
-    let end = canvas.put(area.x, area.y + 19, " ⋅✓ ", cell(scene.ui.theme, TERM, true, false));
+    let end = canvas.put(area.x, area.y + 19, " ⋅✓ ", cell(scene.theme, TERM, true, false));
     canvas.put(end + 1, area.y + 19, &text("sign-empty"), scene.of(Paint::Text));
 }
 
 fn messages(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
-    let (texts, theme) = (&scene.ui.texts, scene.ui.theme);
+    let (texts, theme) = (&scene.texts, scene.theme);
     let pill = |said: Said| said.pill(texts, theme, TERM);
     let held = (
         format!(" n1#7▸n3 {} ", texts.get("pill-vote")),

@@ -8,8 +8,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::picture::message::{Said, matched, said, term};
-use super::text::Texts;
+use super::message::{Said, matched, said, term};
+use crate::i18n::Texts;
 use crate::raft::{Index, Term};
 use crate::world::event::{Link, Message, Process, What};
 use crate::world::{Event, Name, World};

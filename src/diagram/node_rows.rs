@@ -5,10 +5,10 @@ use ratatui::style::Modifier;
 
 use super::canvas::Canvas;
 use super::node_box::{Light, Part};
+use super::recent_traffic::Spot;
+use super::scene::Scene;
+use super::theme::Paint;
 use super::{message, node_box, node_state};
-use crate::tui::recent_traffic::Spot;
-use crate::tui::scene::Scene;
-use crate::tui::theme::Paint;
 
 /// Columns of a node's name, role and term, and of its first part.
 const HEAD: u16 = 21;
@@ -27,7 +27,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
         };
         let (ground, first) = node_box::grounds(theme, face.term, light);
         canvas.fill(row, ground);
-        let chosen = scene.ui.node.as_ref() == Some(name);
+        let chosen = scene.selected == Some(name.as_str());
         let head =
             if chosen { scene.of(Paint::Selected) } else { first }.add_modifier(Modifier::BOLD);
         canvas.fill(Rect { width: HEAD, ..row }, head);
@@ -52,7 +52,6 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
 
 /// Who says what to whom, the newest first; two columns.
 fn messages(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
-    let ui = scene.ui;
     let spots = scene.pulse.spots(scene.world, scene.now);
     let telling = spots
         .iter()
@@ -65,12 +64,13 @@ fn messages(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
             canvas.put(
                 x,
                 y,
-                &format!(" {} ", flight.waits(&ui.texts)),
-                ui.theme.on(Paint::Ink, Paint::Text),
+                &format!(" {} ", flight.waits(&scene.texts)),
+                scene.theme.on(Paint::Ink, Paint::Text),
             );
             continue;
         }
-        let (text, style) = flight.said.pill(&ui.texts, ui.theme, message::term(&flight.message));
+        let (text, style) =
+            flight.said.pill(&scene.texts, scene.theme, message::term(&flight.message));
         let lost = *spot == Spot::Lost;
         let (mark, style) = if lost { ("✗", scene.of(Paint::Bad)) } else { ("", style) };
         let x = canvas.put(

@@ -9,7 +9,7 @@ use crate::raft::{RaftEvent, Role};
 use crate::world::event::{Link, What};
 use crate::world::{Event, World};
 
-use super::panes::events::decides;
+use super::events::decides;
 use super::recent_traffic::Pulse;
 
 /// Events of a piece at least, and how many pieces are kept.

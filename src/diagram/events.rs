@@ -1,0 +1,129 @@
+//! Classifies events: which ones are worth listing, decide an outcome, or refuse a request.
+
+use crate::raft::{EntryView, Index, RaftEvent, Role};
+use crate::union::UnionEvent::{CopiedUp, WhiteoutMade};
+use crate::volume::VolumeEvent;
+use crate::world::event::{Link, Process};
+use crate::world::raft::{Era, Node};
+use crate::world::{Event, EventId, Name, What, World};
+
+/// How long a refusal is what one asks about, in microseconds.
+const FRESH: u64 = 20_000_000;
+
+/// Whether one would tell it: elections, entries, faults, commands; not each message and each tick.
+pub fn is_story(event: &Event) -> bool {
+    use crate::container::ContainerEvent as Container;
+    use crate::raft::RaftEvent::{Applied, Committed, Progress, State, Timer, Votes};
+    match &event.what {
+        What::Raft(
+            Timer { .. } | Votes { .. } | Progress { .. } | Applied { .. } | Committed { index: 0 },
+        ) => false,
+        What::Raft(State { why, .. }) => !["boot", "watched"].contains(&why.as_str()),
+        What::Disk(_) | What::Opened { .. } => false,
+        What::Volume(VolumeEvent::Pool { .. } | VolumeEvent::Connection { up: true, .. }) => false,
+        // What the course itself does is no part of what happened.
+        What::Command { by, .. } => by != "check",
+        What::Container(event) => matches!(
+            event,
+            Container::Created { .. }
+                | Container::State { .. }
+                | Container::Attached { .. }
+                | Container::Detached { .. }
+                | Container::Destroyed
+        ),
+        What::Link(link) => matches!(link, Link::Rule { .. }),
+        What::Process(Process::Started { role, .. }) => !role.is_empty(),
+        What::Process(Process::Recipe(_)) => false,
+        _ => true,
+    }
+}
+
+/// Whether it decides something: who leads and who cannot, what stays and what does not, which copy is whole again.
+pub fn decides(world: &World, event: &Event) -> bool {
+    use crate::raft::RaftEvent::{Committed, Refused, State, Truncated, Vote};
+    use crate::volume::VolumeEvent::{Healed, SplitBrain};
+    let turns = |era: &Era| {
+        era.leader == event.who && (era.from == event.at || era.until == Some(event.at))
+    };
+    match &event.what {
+        What::Raft(State { .. }) | What::Process(Process::Ended { .. })
+            if world.raft.eras.iter().any(turns) =>
+        {
+            true
+        }
+        // Who stood for election, and hears that another has won.
+        What::Raft(State { role: Role::Follower, voted_for, why, .. }) => {
+            why == "found_leader" && voted_for.as_ref() == Some(&event.who)
+        }
+        // The no-op of a new term commits what older ones left, if nobody knows that yet.
+        What::Raft(Committed { index }) => world.raft.nodes.get(&event.who).is_some_and(|node| {
+            let is_new = |entry: &EntryView| {
+                let knows = |(name, other): (&Name, &Node)| {
+                    *name != event.who && other.settled >= entry.index
+                };
+                entry.index == *index || !world.raft.nodes.iter().any(knows)
+            };
+            node.role == Role::Leader && written(node, *index).is_some_and(is_new)
+        }),
+        What::Raft(Vote { granted: false, .. } | Refused { .. } | Truncated { .. })
+        | What::Volume(Healed { .. } | SplitBrain { .. }) => true,
+        What::Union(happened) => matches!(happened, CopiedUp { .. } | WhiteoutMade { .. }),
+        What::Process(Process::Ended { .. }) => {
+            world.processes.get(&event.who).is_some_and(|one| one.role == "brick")
+        }
+        _ => false,
+    }
+}
+
+/// The last entry up to an index that somebody wrote.
+pub fn written(node: &Node, index: Index) -> Option<&EntryView> {
+    node.log.iter().rfind(|entry| entry.index <= index && entry.text != "no-op")
+}
+
+/// Whether somebody said no.
+pub fn refuses(event: &Event) -> bool {
+    use crate::raft::RaftEvent::{Refused, Vote};
+    match &event.what {
+        What::Raft(Refused { .. } | Vote { granted: false, .. })
+        | What::Command { refused: Some(_), .. } => true,
+        What::Typed { status, .. } => *status != 0,
+        _ => false,
+    }
+}
+
+/// What an event stops or lets go on (a process, the way from one to another, the clock), and whether it stops it. A way that is
+/// slow or loses messages stops some.
+pub(super) fn stops(event: &Event) -> Option<([&str; 2], bool)> {
+    match &event.what {
+        What::Process(Process::Recipe(_)) => None,
+        What::Process(process) => {
+            Some(([&event.who, ""], matches!(process, Process::Ended { .. } | Process::Paused)))
+        }
+        What::Link(Link::Rule { from, to, rule }) => Some(([from, to], !rule.is_clear())),
+        What::Clock { frozen, .. } => Some((["", ""], *frozen)),
+        _ => None,
+    }
+}
+
+/// What one asks about who asks why: a refusal until something else was decided, else what happened last and has a cause; of the
+/// nodes, which hear heartbeats all the time, only what was decided, and who stands for election. If a node is `chosen`, of that one.
+pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> {
+    let about = |event: &&Event| is_story(event) && chosen.is_none_or(|name| event.who == *name);
+    let story = || world.recent.iter().rev().take_while(|event| !event.what.renews()).filter(about);
+    // Who stopped or cut off a node since asks about that.
+    let breaks = |event: &Event| {
+        stops(event).is_some_and(|([who, _], _)| world.raft.nodes.contains_key(who))
+    };
+    let fresh = |event: &&Event| {
+        event.at + FRESH > world.at && (refuses(event) || !decides(world, event) && !breaks(event))
+    };
+    let refusal = story().take_while(fresh).find(|event| refuses(event));
+    let causes =
+        |id: &EventId| world.recent.iter().rev().any(|other| other.id == *id && is_story(other));
+    let is_big = |event: &&Event| match &event.what {
+        _ if decides(world, event) => true,
+        What::Raft(happened) => matches!(happened, RaftEvent::State { role: Role::Candidate, .. }),
+        _ => event.cause.as_ref().is_some_and(causes),
+    };
+    refusal.or_else(|| story().find(is_big)).or_else(|| story().next())
+}

@@ -1,0 +1,71 @@
+//! Helpers that draw text and backgrounds into a pane.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::Line;
+
+use super::scene::Scene;
+use super::theme::Paint;
+use crate::diagram::canvas::fill;
+
+/// Gives an area its ground, with nothing on it.
+pub fn ground(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer, paint: Paint) {
+    fill(buffer, area, scene.on(Paint::Text, paint));
+}
+
+/// Writes `text` from column `x` of row `y`, not beyond `area`. Gives the column behind it.
+pub fn put(buffer: &mut Buffer, area: Rect, x: u16, y: u16, text: &str, style: Style) -> u16 {
+    if area.contains((x, y).into()) && buffer.area.contains((x, y).into()) {
+        return buffer.set_stringn(x, y, text, usize::from(area.right() - x), style).0;
+    }
+    x
+}
+
+/// Writes a line at row `y` of `area`.
+pub fn put_line(buffer: &mut Buffer, area: Rect, y: u16, line: &Line<'_>) {
+    if y < area.bottom() {
+        buffer.set_line(area.x, y, line, area.width);
+    }
+}
+
+/// Writes lines, one below the other. What goes on within a word of a command stands at the screen's edge: so it runs as well if
+/// the margin is copied with it.
+pub fn put_lines(buffer: &mut Buffer, area: Rect, lines: &[Line<'_>]) {
+    let mut place = area;
+    for (line, y) in lines.iter().zip(area.top()..) {
+        put_line(buffer, place, y, line);
+        let text = line.to_string();
+        let within_word =
+            text.trim_end().strip_suffix('\\').is_some_and(|text| !text.ends_with(' '));
+        place = if within_word { Rect { x: 0, width: area.right(), ..area } } else { area };
+    }
+}
+
+/// A place without its margin: two columns at the left, one at the right, and a row above where there are many.
+pub fn margin(area: Rect) -> Rect {
+    let top = u16::from(area.height > 12);
+    let inside = Rect { x: area.x + 2, y: area.y + top, ..area };
+    Rect { width: area.width.saturating_sub(3), height: area.height.saturating_sub(top), ..inside }
+}
+
+/// Lines from where they are scrolled to; where some are left, the last row says so, and which key shows them.
+pub fn scrolled(
+    scene: &Scene<'_>,
+    lines: &[Line<'_>],
+    scroll: usize,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
+    let height = usize::from(area.height);
+    let first = scroll.min(lines.len().saturating_sub(height.saturating_sub(1).max(1)));
+    let first = if lines.len() <= height { 0 } else { first };
+    let rest = lines.len().saturating_sub(first);
+    let shown = if rest > height { height.saturating_sub(1) } else { rest };
+    put_lines(buffer, area, &lines[first..first + shown]);
+    if rest > shown && height > 0 {
+        let more = scene.ui.texts.with("more", &[("n", (rest - shown).into())]);
+        let x = put(buffer, area, area.x, area.bottom() - 1, "PgDn", scene.of(Paint::Bright));
+        put(buffer, area, x + 1, area.bottom() - 1, &more, scene.of(Paint::Dim));
+    }
+}
