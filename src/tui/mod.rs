@@ -22,35 +22,37 @@
 pub mod action;
 mod asciicast;
 pub mod demo;
-pub mod history;
+mod draw;
 pub mod host;
 mod key_row;
 pub mod keys;
 pub mod layout;
 pub mod notes;
 mod overlay;
+mod pane_order;
 pub mod panes;
 pub mod picture;
 pub mod presenter;
 pub mod pty;
-pub mod recent_traffic;
+
 mod run;
 pub mod scene;
 mod screen_state;
-mod settings;
+
 pub mod shared_moment;
 pub mod shell;
 mod terminal;
 pub mod text;
-pub mod theme;
+
 mod update;
 mod view;
-pub mod width;
-pub mod wrap;
+mod wake;
 
+pub use crate::diagram::{history, recent_traffic, theme, width, wrap};
+pub use crate::settings::Settings;
 pub use action::{Action, Card, Effect, Verb};
 pub use run::{Demo, Gone, run};
 pub use screen_state::{PaneId, Place, Ui, digits};
-pub use settings::Settings;
+
 pub use update::update;
 pub use view::view;

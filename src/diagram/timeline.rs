@@ -1,0 +1,208 @@
+//! The row of eras: who led which term, in its colour; dark where nobody did. Of storage: how many copies there were, or which
+//! branches. Long eras are wide, but the last ones can always be read. With a second row there are dots above it: how many messages
+//! there were.
+
+use std::ops::Range;
+
+use ratatui::layout::Rect;
+
+use super::canvas::Canvas;
+use super::scene::Scene;
+use super::theme::Paint;
+use super::union::{colour, short};
+use super::width::{columns, left};
+use crate::i18n::Texts;
+use crate::raft::Term;
+use crate::world::World;
+use crate::world::storage_era::{Storage, StorageEra};
+
+/// The least columns of an era that is not among the last.
+const LEAST: usize = 4;
+/// A minute in microseconds: a time without a leader is drawn no longer, for perhaps the world was closed for days.
+const MINUTE: u64 = 60_000_000;
+
+/// A stretch of time: its texts from long to short, and its term if somebody led, or its colour.
+struct Span {
+    texts: Vec<String>,
+    term: Option<Term>,
+    time: Range<u64>,
+}
+
+/// Draws the row, or both.
+pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
+    let (theme, area, world) = (canvas.theme, canvas.area, scene.world);
+    let mut now = clock(world, world.at);
+    if scene.past {
+        now = format!("{}/{now}", clock(world, scene.now));
+    }
+    let frozen = world.frozen && scene.presenting;
+    if frozen {
+        now = format!(" {} {now}", scene.tr("clock-frozen"));
+    }
+    let room = usize::from(area.width).saturating_sub(columns(&now));
+    let mut spans = spans(world, &scene.texts);
+    // Before the nodes began anew others led: that time is told as it was then.
+    let anew = |now| spans.first().is_none_or(|first| first.time.start > now);
+    let then = scene.moment.filter(|moment| scene.past && anew(moment.now));
+    let then =
+        then.map(|moment| self::spans(&moment.world, &scene.texts)).filter(|then| !then.is_empty());
+    spans = then.unwrap_or(spans);
+    let y = area.bottom().saturating_sub(1);
+    let mut x = area.x;
+    for (span, width) in
+        spans.iter().rev().zip(widths(&spans, room)).collect::<Vec<_>>().into_iter().rev()
+    {
+        let style = match span.term {
+            Some(term) => theme.on(Paint::Soft(term), Paint::Mid(term)),
+            None => theme.on(Paint::Text, Paint::Raised),
+        };
+        let text = span.texts.iter().find(|t| columns(t) + 2 <= width).map_or("", String::as_str);
+        let end = canvas.put(x, y, &left(&format!(" {text}"), width.saturating_sub(1)), style);
+        if area.height > 1 {
+            dots(canvas, scene, span, x..end);
+        }
+        if scene.past && scene.now < span.time.end {
+            let long = (span.time.end - span.time.start).max(1);
+            let past = scene.now.saturating_sub(span.time.start) * u64::from(end - x) / long;
+            let from = x + u16::try_from(past).unwrap_or(0);
+            // What was still to come then.
+            let ground = span.term.map_or(Paint::Ground, Paint::Dark);
+            canvas.tint(
+                Rect { x: from, y, width: end - from, height: 1 },
+                theme.on(Paint::Dim, ground),
+            );
+        }
+        if !theme.grounds() {
+            canvas.put(end, y, "╎", theme.of(Paint::Way));
+        }
+        x = end + 1;
+    }
+    canvas.settle();
+    let at = area.right().saturating_sub(u16::try_from(columns(&now)).unwrap_or(0));
+    let style = if scene.past || frozen {
+        theme.on(Paint::Ink, Paint::Bright)
+    } else {
+        theme.of(Paint::Bright)
+    };
+    canvas.put(at, y, &now, style);
+}
+
+/// A moment as the world's clock shows it.
+fn clock(world: &World, at: u64) -> String {
+    let seconds = at.saturating_sub(world.began) / 1_000_000;
+    format!(" {}:{:02} ", seconds / 60, seconds % 60)
+}
+
+/// How many messages there were, up to four dots high.
+fn dots(canvas: &mut Canvas<'_>, scene: &Scene<'_>, span: &Span, cells: Range<u16>) {
+    let tally = &scene.world.links.tally;
+    let most = tally.counts.iter().max().copied().unwrap_or(0).max(1);
+    let style = scene.of(span.term.map_or(Paint::Way, Paint::Half));
+    let (long, wide) = (span.time.end - span.time.start, u64::from(cells.end - cells.start) * 2);
+    for i in 0..wide {
+        let at = |i: u64| span.time.start.saturating_add(long / wide * i + long % wide * i / wide);
+        let count = tally.most(at(i)..at(i + 1));
+        for up in 0..(count * 4).div_ceil(most) {
+            let x = f64::from(cells.start) * 2.0 + i as f64;
+            canvas.dot((x, f64::from(canvas.area.y * 4 + 3) - f64::from(up)), style);
+        }
+    }
+}
+
+/// The eras and the times between them, ascending.
+fn spans(world: &World, texts: &Texts) -> Vec<Span> {
+    let (eras, now) = (&world.raft.eras, world.at);
+    let ends = world.storage.iter().skip(1).map(|next| next.from).chain([now]);
+    let mut spans: Vec<Span> =
+        world.storage.iter().zip(ends).map(|(era, end)| storage(world, era, end, texts)).collect();
+    for (i, era) in eras.iter().enumerate() {
+        let next = eras.get(i + 1).map_or(now, |next| next.from).max(era.from);
+        let until = era.until.unwrap_or(next).clamp(era.from, next);
+        let name = |id| {
+            texts.with(id, &[("leader", era.leader.as_str().into()), ("term", era.term.into())])
+        };
+        let mut words = vec![name("era-leads"), name("era-term"), era.term.to_string()];
+        // An old leader that has not heard of it.
+        let still = eras[..i].iter().rev().find(|old| i + 1 == eras.len() && old.until.is_none());
+        let still = still.map(|old| {
+            texts.with(
+                "era-still",
+                &[("leader", old.leader.as_str().into()), ("term", old.term.into())],
+            )
+        });
+        let still = still.unwrap_or_default();
+        if !still.is_empty() {
+            words.insert(0, format!("{}{still}", words[0]));
+        }
+        spans.push(Span { texts: words, term: Some(era.term), time: era.from..until });
+        if next > until.saturating_add(200_000) || (i + 1 == eras.len() && era.until.is_some()) {
+            let (words, why) = (texts.get("era-nobody"), if era.fell { "✗" } else { "" });
+            let nobody = format!("{why} {words}").trim_start().to_owned();
+            let all = vec![format!("{nobody}{still}"), nobody, why.to_owned()];
+            spans.push(Span { texts: all, term: None, time: until..next });
+        }
+    }
+    spans
+}
+
+/// An era of storage: whole copies are lit, and so is the colour of the topmost branch.
+fn storage(world: &World, era: &StorageEra, end: u64, texts: &Texts) -> Span {
+    let (words, term) = match &era.of {
+        Storage::Nothing => (vec![texts.get("era-nothing")], None),
+        Storage::Volume { name, up, all, replicated } => {
+            let id = if *replicated { "era-copies" } else { "era-bricks" };
+            let copies = texts.with(id, &[("up", (*up).into()), ("all", (*all).into())]);
+            let blanks = [
+                ("volume", name.as_str().into()),
+                ("copies", copies.as_str().into()),
+                ("files", era.behind.into()),
+            ];
+            (
+                vec![texts.with("era-volume", &blanks), copies, format!("{up}/{all}")],
+                (up == all).then_some(1),
+            )
+        }
+        Storage::Union(branches) => {
+            let names: Vec<String> =
+                branches.iter().map(|(path, may)| format!("{} {may}", short(path))).collect();
+            let names: Vec<&str> = names.iter().map(String::as_str).collect();
+            let top = names.first().copied().unwrap_or("");
+            let over = |below| {
+                texts.with("era-union", &[("top", top.into()), ("below", texts.list(below).into())])
+            };
+            let whole = if names.len() > 1 { over(&names[1..]) } else { top.to_owned() };
+            (
+                vec![whole, top.to_owned()],
+                branches.first().map(|(path, _)| colour(world, [].iter(), path)),
+            )
+        }
+    };
+    Span { texts: words, term, time: era.from..end.max(era.from) }
+}
+
+/// The columns of each span with the gap behind it, the last one first. What does not fit any more has none.
+fn widths(spans: &[Span], room: usize) -> Vec<usize> {
+    let mut left = room;
+    let mut least = Vec::new();
+    for (i, span) in spans.iter().rev().enumerate() {
+        let want = if i < 2 { span.texts.first().map_or(LEAST, |t| columns(t) + 3) } else { LEAST };
+        if want > left && i > 0 {
+            break;
+        }
+        least.push(want.min(left));
+        left -= want.min(left);
+    }
+    let long = |span: &Span| {
+        let long = span.time.end - span.time.start;
+        if span.term.is_none() { long.min(MINUTE) } else { long }
+    };
+    let all = spans.iter().rev().take(least.len()).map(long).fold(0, u64::saturating_add).max(1);
+    spans
+        .iter()
+        .rev()
+        .zip(&least)
+        .map(|(span, least)| {
+            least + (left as u128 * u128::from(long(span)) / u128::from(all)) as usize
+        })
+        .collect()
+}
