@@ -8,9 +8,9 @@ use clap::Parser;
 use fluent_bundle::FluentValue;
 
 use super::{apparmor, fail};
+use crate::diagram::width::{columns, left};
 use crate::sandbox::{Error, While, id_map::first_free, own_exe, probe, world_folder};
 use crate::tools::output::texts;
-use crate::tui::width::{columns, left};
 
 /// Check whether this machine can run worlds, and show how to fix any problem.
 #[derive(Parser)]

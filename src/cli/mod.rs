@@ -30,10 +30,10 @@ use clap::Parser;
 
 use crate::lab::Lang;
 use crate::sandbox::{init, shims};
+use crate::settings::Settings;
 use crate::tools::args::{language, own_name, parse};
 use crate::tools::output::{fail, say, texts, told};
 use crate::tools::{self, Verb, lab};
-use crate::tui::Settings;
 
 /// The program's own verbs, with one line of help; those without one are for the program itself.
 const VERBS: &[(&str, Verb, &str)] = &[

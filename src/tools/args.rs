@@ -18,7 +18,8 @@ pub fn parse<T: Parser>(name: &str, args: &[OsString]) -> T {
     let words = || std::iter::once(OsString::from(name)).chain(args.iter().cloned());
     T::try_parse_from(words()).unwrap_or_else(|_| {
         // Only who is told something needs the texts, and reading them takes a while.
-        let command = translated(T::command(), &name.replace("terrarium ", "help-"), texts());
+        let prefix = format!("help-{}", name.trim_start_matches("terrarium "));
+        let command = translated(T::command(), &prefix, texts());
         let parsed = command
             .try_get_matches_from(words())
             .and_then(|mut found| T::from_arg_matches_mut(&mut found));
@@ -98,7 +99,10 @@ fn translated(mut command: Command, prefix: &str, texts: &Texts) -> Command {
     if let Some(examples) = find(format!("{prefix}-examples")) {
         command = command.before_help(examples);
     }
-    command = command.mut_args(|arg| match find(format!("{prefix}-{}", arg.get_id())) {
+    // An option that all `lxc-*` commands share is translated once, as `help-lxc-OPTION`.
+    let shared = |id| find(format!("help-lxc-{id}")).filter(|_| prefix.starts_with("help-lxc-"));
+    let help = |id: String| find(format!("{prefix}-{id}")).or_else(|| shared(id));
+    command = command.mut_args(|arg| match help(arg.get_id().to_string()) {
         Some(text) => arg.help(text),
         None => arg,
     });

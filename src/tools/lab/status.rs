@@ -5,10 +5,10 @@ use std::io::IsTerminal;
 
 use serde_json::Value;
 
+use crate::diagram::describe::{ended, rule};
+use crate::diagram::width::clip;
 use crate::tools::output::told;
 use crate::tools::table::table;
-use crate::tui::panes::events::{ended, rule};
-use crate::tui::width::clip;
 
 /// The maximum number of held messages that are listed.
 const MESSAGES: usize = 5;
