@@ -1,5 +1,6 @@
-//! Bricks and branches keep what only root may do to files. Whoever runs the tests is root in a namespace of their own, before the first
-//! thread begins. Where that is refused, such tests fail, and `terrarium doctor` says why.
+//! Makes the test process root in its own user namespace before any thread starts, because bricks
+//! and branches need root's file operations. If the host refuses the namespace, those tests fail
+//! and `terrarium doctor` explains why.
 
 use std::fs::write;
 

@@ -1,4 +1,5 @@
-//! What the end-to-end tests share: the built program, run in private folders, as root or as an ordinary user.
+//! Shared support for end-to-end tests: runs the built program in private folders, as root or as an
+//! ordinary user.
 
 #![allow(dead_code, missing_docs, reason = "each test program uses its part")]
 
@@ -13,23 +14,24 @@ use std::process::{Command, Output, Stdio};
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
-/// Who runs the program.
+/// The user who runs the program.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Who {
     Root,
     User,
 }
 
-/// An ordinary user's id, with no entry anywhere.
+/// The id of the ordinary user. It is not in the user database.
 const USER: u32 = 54321;
 
-/// A private home with a working folder, gone at the end.
+/// A temporary home with a working folder.
 pub struct Home {
     who: Who,
     dir: tempfile::TempDir,
 }
 
-/// The users that this machine lets the tests be: root where we are root, and always an ordinary user.
+/// Returns the users that the tests can run as: always an ordinary user, and root if the tests were
+/// started as root.
 pub fn everybody() -> Vec<Who> {
     if nix::unistd::geteuid().is_root() {
         vec![Who::Root, Who::User]
@@ -39,7 +41,7 @@ pub fn everybody() -> Vec<Who> {
     }
 }
 
-/// The built program where an ordinary user can reach it.
+/// Returns the built program, copied if necessary to a place that the ordinary user can read.
 fn program() -> &'static Path {
     static PROGRAM: OnceLock<PathBuf> = OnceLock::new();
     PROGRAM.get_or_init(|| {
@@ -81,24 +83,24 @@ impl Home {
         self.dir.path()
     }
 
-    /// The working folder.
+    /// Returns the working folder.
     pub fn work(&self) -> PathBuf {
         self.dir.path().join("work")
     }
 
-    /// The state directory.
+    /// Returns the value of `XDG_STATE_HOME`.
     pub fn state(&self) -> PathBuf {
         self.dir.path().join("state")
     }
 
-    /// The program with these arguments, in the working folder.
+    /// Returns a command that runs the program with these arguments in the working folder.
     pub fn terrarium<S: AsRef<OsStr>>(&self, args: impl IntoIterator<Item = S>) -> Command {
         let mut command = self.command(program());
         command.args(args);
         command
     }
 
-    /// Another program, as the same user in the same place.
+    /// Returns a command that runs another program as the same user in the same folder.
     pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.current_dir(self.work()).stdin(Stdio::null());
@@ -112,23 +114,21 @@ impl Home {
         command
     }
 
-    /// `terrarium run -- sh -c SCRIPT`.
+    /// Runs `terrarium run -- sh -c SCRIPT`.
     pub fn run(&self, script: &str) -> Output {
         self.terrarium(["run", "--", "sh", "-c", script]).output().unwrap()
     }
 }
 
-/// Standard output as text.
 pub fn out(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// Standard error as text.
 pub fn err(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
-/// A process of the test's own that ends with it.
+/// A child process that is killed when this value is dropped.
 pub struct Helper(pub std::process::Child);
 
 impl Drop for Helper {
@@ -138,16 +138,17 @@ impl Drop for Helper {
     }
 }
 
-/// Waits until `reached`, with a deadline far beyond what it takes.
+/// Waits until `reached` returns true. The generous deadline only keeps a failing test from
+/// hanging.
 pub fn wait_until(what: &str, mut reached: impl FnMut() -> bool) {
     let deadline = Instant::now() + Duration::from_secs(60);
     while !reached() {
-        assert!(Instant::now() < deadline, "never came about: {what}");
+        assert!(Instant::now() < deadline, "timed out waiting for: {what}");
         std::thread::sleep(Duration::from_millis(5));
     }
 }
 
-/// The processes of this machine whose command line has `word` in it.
+/// Returns the PIDs of the host processes whose command line contains `word`.
 pub fn processes_with(word: &str) -> Vec<i32> {
     let pids = fs::read_dir("/proc")
         .unwrap()
@@ -157,4 +158,23 @@ pub fn processes_with(word: &str) -> Vec<i32> {
         line.windows(word.len()).any(|window| window == word.as_bytes())
     };
     pids.filter(has).collect()
+}
+
+/// Returns true if all the programs are on `PATH`. Otherwise reports the test as skipped.
+pub fn has_tools(names: &[&str]) -> bool {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let is_installed =
+        |name: &str| std::env::split_paths(&path).any(|dir| dir.join(name).is_file());
+    let missing = names.iter().find(|name| !is_installed(name));
+    missing.inspect(|name| skip::skip(format!("{name} is not installed"))).is_none()
+}
+
+/// Returns true if ordinary users can open `/dev/fuse`. Otherwise reports the test as skipped.
+pub fn has_fuse() -> bool {
+    let is_open =
+        fs::metadata("/dev/fuse").is_ok_and(|found| found.permissions().mode() & 0o6 == 0o6);
+    if !is_open {
+        skip::skip("/dev/fuse is not accessible to ordinary users");
+    }
+    is_open
 }

@@ -1,11 +1,12 @@
-//! Loopback addresses for the tests whose processes listen on the machine itself.
+//! Loopback addresses for tests whose processes listen directly on the host.
 
 use std::net::TcpListener;
 
-/// A network `127.x.y` that no other test has, nor another run on this machine: whoever holds its port 7399 has it, until his process ends.
+/// Reserves a network `127.x.y` against other tests and other test runs. The process that holds
+/// port 7399 in a network owns it until that process exits.
 pub fn own() -> String {
     let start = std::process::id() as usize;
-    // 127.77.x.x is the worlds' own.
+    // 127.77.x.x is reserved for worlds.
     let networks = (0..)
         .map(|n| (start + n) % (170 * 256))
         .map(|n| format!("127.{}.{}", 78 + n / 256, n % 256));

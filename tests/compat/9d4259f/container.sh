@@ -1,0 +1,43 @@
+# Checks of the container commands of release 9d4259f. See ../checks.sh.
+mk() { local n=$1; shift; lxc-create -t busybox -n $n >/dev/null; printf '%s\n' "$@" >>/var/lib/lxc/$n/config; }
+up() { mk "$@"; lxc-start -n $1; }
+export -f mk up
+{ up c; mk s; } >/dev/null 2>&1
+ck lxc.wait 'lxc-wait -n c -s RUNNING -t 5'
+ck lxc.freeze-unfreeze 'lxc-freeze -n c; has FROZEN lxc-info -n c -s; lxc-unfreeze -n c'
+ck lxc.execute 'has hi lxc-execute -n s -- echo hi'
+ck lxc.snapshot 'lxc-snapshot -n s; has snap0 lxc-snapshot -n s -L; lxc-snapshot -n s -r snap0 -N back'
+ck lxc.autostart 'mk auto "lxc.start.auto = 1"; lxc-autostart; has RUNNING lxc-info -n auto -s'
+ck lxc.top 'has "^c " lxc-top -b'
+ck lxc.config 'is /var/lib/lxc lxc-config lxc.lxcpath'
+ck lxc.checkconfig 'lxc-checkconfig'
+ck lxc.console 'has "tty" lxc-console --help'
+ck lxc.monitor 'lxc-monitor --help'
+ck lxc.cgroup 'lxc-cgroup --help'
+ck lxc.start-foreground 'mk fg; lxc-start -n fg -F -- /bin/sh -c "sleep 0.3; touch /done"; test -e /var/lib/lxc/fg/rootfs/done'
+ck lxc.start-define-pidfile 'mk df; lxc-start -n df -s lxc.uts.name=other -p /tmp/df.pid; is other lxc-attach -n df -- hostname; test -s /tmp/df.pid'
+ck lxc.stop-timeout-nowait 'up to; lxc-stop -n to -t 5; lxc-start -n to; lxc-stop -n to -W'
+ck lxc.common-flags-P-q-o-l 'mkdir /srv/p; lxc-create -q -P /srv/p -t busybox -n p -o /tmp/l -l DEBUG; test -f /srv/p/p/config'
+ck lxc.attach-set-var-clear-env 'is 1 lxc-attach -n c --clear-env -v A=1 -- sh -c "echo \$A"'
+ck lxc.ls-format-filter 'has RUNNING lxc-ls -f -F NAME,STATE; is c lxc-ls -1 --filter "^c$"'
+ck lxc.info-config-stats 'has lxc.uts.name lxc-info -n c -c lxc.uts.name; lxc-info -n c -S'
+ck lxc.create-f-B 'echo "lxc.net.0.type = empty" >/tmp/f.conf; lxc-create -t busybox -n ff -f /tmp/f.conf -B dir'
+ck lxc.template-none 'lxc-create -t none -n none1'
+ck lxc.template-local 'tar -C /var/lib/lxc/s/rootfs -cf /srv/r.tar .; lxc-create -t local -n loc -- --rootfs /srv/r.tar; lxc-start -n loc'
+ck lxc.template-oci 'cd /srv; mkdir -p low/bin image/aaaaaaaaaaaa; cp $(command -v busybox) low/bin; for a in sh sleep echo; do ln -s busybox low/bin/$a; done; tar -C low -cf image/aaaaaaaaaaaa/layer.tar .
+  echo "{\"config\":{\"Cmd\":[\"/bin/sleep\",\"99\"]}}" >image/c.json; echo "[{\"Config\":\"c.json\",\"RepoTags\":[\"web:1\"],\"Layers\":[\"aaaaaaaaaaaa/layer.tar\"]}]" >image/manifest.json
+  lxc-create -t oci -n web -- --url oci:/srv/image:1; lxc-start -n web; is hi lxc-attach -n web -- echo hi'
+ck lxc.copy-snapshot-aufs 'lxc-copy -n s -N sa -s -B aufs; lxc-start -n sa; lxc-attach -n sa -- true'
+ck lxc.copy-snapshot-overlay 'lxc-copy -n s -N so -s -B overlay; lxc-start -n so; lxc-attach -n so -- true'
+ck lxc.copy-rename 'mk r1; lxc-copy -n r1 -N r2 -R; test ! -e /var/lib/lxc/r1'
+ck lxc.copy-ephemeral 'lxc-copy -n s -N eph -e; has RUNNING lxc-info -n eph -s'
+ck lxcconf.rootfs-aufs 'mkdir /srv/up; up ra "lxc.rootfs.path = aufs:/var/lib/lxc/s/rootfs:/srv/up"'
+ck lxcconf.environment 'up en "lxc.environment = A=7"; is 7 lxc-attach -n en -- sh -c "echo \$A"'
+ck lxcconf.init-cmd 'up ic "lxc.init.cmd = /bin/sleep 99"; has sleep lxc-attach -n ic -- cat /proc/1/comm'
+ck lxcconf.prlimit 'up pl "lxc.prlimit.nofile = 77"; has " 77 " lxc-attach -n pl -- cat /proc/1/limits'
+ck lxcconf.cap-drop 'up cd "lxc.cap.drop = sys_admin"; no lxc-attach -n cd -- hostname x'
+ck lxcconf.hook 'up hk "lxc.hook.pre-start = /bin/touch /tmp/hook-ran"; test -e /tmp/hook-ran'
+ck lxcconf.mount-fstab 'mkdir /srv/sh; touch /srv/sh/x; echo "/srv/sh sh none bind,create=dir 0 0" >/srv/fstab; up ft "lxc.mount.fstab = /srv/fstab"; lxc-attach -n ft -- ls /sh/x'
+ck lxcconf.net-hwaddr-mtu 'up hw "lxc.net.0.type = veth" "lxc.net.0.link = lxcbr0" "lxc.net.0.hwaddr = 00:16:3e:00:00:07" "lxc.net.0.mtu = 1400"; has "mtu 1400" lxc-attach -n hw -- ip link; has 00:16:3e:00:00:07 lxc-attach -n hw -- ip link'
+ck su.shell-flag 'is hi su -s /bin/sh -c "echo hi"'
+ck status.container-fields 'st ".containers[0] | has(\"template\") and has(\"rootfs\") and has(\"own\") and has(\"addresses\") and has(\"namespaces\") and has(\"processes\") and has(\"attached\") and has(\"starts\")"'

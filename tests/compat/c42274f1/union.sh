@@ -1,0 +1,17 @@
+# Checks of the union commands of release c42274f1. See ../checks.sh.
+u() { local d; d=$(mktemp -d -p /srv); cd "$d"; mkdir a b c c/d m; echo low >c/f; echo x >c/d/x; mount -t aufs -o "$1" none m; }; export -f u
+ck aufs.homework-line 'u dirs=./a:./b:./c; is low cat m/f; has fuse.aufs cat /proc/mounts; umount m; test ! -e m/f'
+ck aufs.br-spellings 'u br=a:c; u br:a=rw:c=ro; u br=a=rw:c=rr'
+ck aufs.copy-up 'u br=a:c; echo more >>m/f; is low cat c/f; has more cat a/f'
+ck aufs.whiteout 'u br=a:c; rm m/f; test -e a/.wh.f; test -e c/f; test ! -e m/f'
+ck aufs.opaque 'u br=a:c; rm -r m/d; mkdir m/d; test -e a/d/.wh..wh..opq; is "" ls m/d'
+ck aufs.ro-plus-wh 'u br=a:b=ro+wh:c; touch b/.wh.f; soon test ! -e m/f'
+ck aufs.create-rr 'u br=a=rw:b=rw:c,create=rr; touch m/{1,2,3,4}; has . ls a; has . ls b'
+ck aufs.create-mfs-tdp 'u br=a=rw:b=rw:c,create=mfs:5; touch m/n; u br=a=rw:b=rw:c,create=tdp; touch m/n; test -e a/n'
+ck aufs.udba 'u br=a:c,udba=none; u br=a:c,udba=reval; u br=a:c,udba=notify; ls m; touch c/new; soon test -e m/new'
+ck aufs.remount 'u br=a:c; touch b/in-b; mount -o remount,append:$PWD/b m; test -e m/in-b; mount -o remount,mod:$PWD/b=rw m; mount -o remount,del:$PWD/b m; test ! -e m/in-b; mount -o remount,add:1:$PWD/b m; mount -o remount,del:$PWD/b m; mount -o remount,prepend:$PWD/b=rw m; touch m/top; test -e b/top'
+ck aufs.read-only 'u br=a:c,ro; no touch m/n'
+ck aufs.ignored-options 'u br=a:c,xino=/tmp/x,noxino,dirperm1,plink,noatime,nosuid'
+ck aufs.links-rename 'u br=a:c; ln m/f m/g; ln -s f m/s; mv m/g m/h; echo more >>m/h; has more cat m/s'
+ck aufs.bad-option 'no u br=a:c,nosuch'
+ck lab.union 'u br=a:c; has "/a=rw" lab union $PWD/m'
