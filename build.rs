@@ -1,8 +1,9 @@
-//! The program is linked to run at a fixed address.
+//! Links the program at a fixed address.
 //!
-//! It starts itself a great deal: every `lxc-attach`, brick, mount and node is a process of this one binary. At a moving address
-//! the loader would write 35,000 pointers (two hundred pages) before each `main`, most of what such a start costs. What is
-//! given up is a random place for the program's own code; libraries, heap and stacks keep theirs.
+//! Every `lxc-attach`, brick, mount and node is a new process of this binary. As a
+//! position-independent executable, it would need 35,000 relocations (two hundred pages) before
+//! each `main`, which is most of the start-up time. The cost is that the program's own code has no
+//! address randomisation; libraries, heap and stacks keep theirs.
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");

@@ -1,26 +1,29 @@
-//! # Terrarium: a distributed system under glass
+//! # Terrarium
 //!
-//! One binary, many roles. `main` looks at its own name and first argument and becomes the screen, a Raft
-//! node, a mount daemon, a brick, a manager, a container's init or a command-line tool; so `ps` shows the
-//! truth, and every part can be run, killed and read alone.
+//! Terrarium runs Raft nodes, a union mount, a replicated volume and containers as real processes
+//! in a sandbox, called a *world*, and guides students through labs about them.
 //!
-//! Read the rooms in this order:
+//! All processes are the same binary. `main` uses its name and first argument to become the screen,
+//! a Raft node, a mount daemon, a brick, glusterd, a container's init or a command-line tool, so
+//! each part can be seen in `ps` and killed separately.
 //!
-//! * [`raft`], [`union`], [`volume`], [`container`]: the four things that the program exists to show. Each core
-//!   is pure: a value goes in, values come out. The folder inside each (`server`, `mount`, `brick`, `manager`,
-//!   `client`, `runtime`) is the role around it: sockets, disk, clock.
-//! * [`world`]: one picture of everything ([`world::World`]), what changes it ([`world::Event`]), and what a
-//!   person may ask for ([`world::Command`]).
-//! * [`fuse`]: what the mounts of the union and of the volume have in common.
-//! * [`sys`]: system calls on files, for the branches of a union and the bricks of a volume.
-//! * [`sandbox`]: the namespaces in which all of it lives, so that the host stays untouched.
-//! * [`keeper`]: pid 1's child; owns the world's processes, links and journal, and carries out commands.
-//! * [`lab`]: the course is data: YAML in, steps, checks and marks out.
-//! * [`tui`]: the screen, a function of the world.
-//! * [`report`]: what is handed in, and its marks.
-//! * [`cli`]: the program's own verbs, one file each. [`tools`]: the commands of others that it stands in for.
+//! Read the modules in this order:
 //!
-//! `tests/layers.rs` holds who may import whom.
+//! * [`raft`], [`union`], [`volume`] and [`container`] are the four engines. Each has a pure core
+//!   and, in subfolders, drivers that handle sockets, disks and clocks.
+//! * [`world`] defines the shared state ([`world::World`]), the events that change it
+//!   ([`world::Event`]) and the commands that users can give ([`world::Command`]).
+//! * [`fuse`] and [`sys`] are the FUSE and system call helpers of the union and the volume.
+//! * [`sandbox`] creates the namespaces that isolate a world from the host.
+//! * [`keeper`] is the world's supervisor process. It owns the processes, links and journal.
+//! * [`lab`] loads labs from YAML and checks their steps.
+//! * [`i18n`] has the translations, `files` reads and writes users' files, and `settings` stores
+//!   their preferences.
+//! * `diagram` draws a world, [`tui`] is the screen, and [`report`] builds and grades submissions.
+//! * [`cli`] has the program's own commands, and [`tools`] the commands that it provides in a
+//!   world.
+//!
+//! `tests/layers.rs` enforces which modules may import which.
 
 #[cfg(test)]
 #[path = "../tests/common/as_root.rs"]

@@ -1,4 +1,4 @@
-//! The one binary; see [`terrarium::cli`].
+//! The `terrarium` binary; see [`terrarium::cli`].
 
 fn main() -> std::process::ExitCode {
     terrarium::cli::main()

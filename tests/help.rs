@@ -43,3 +43,25 @@ fn help_is_whole_in_chinese() {
         );
     }
 }
+
+#[test]
+fn every_listed_command_has_completions_and_a_man_page() {
+    let folder = tempfile::tempdir().unwrap();
+    let run = |args: &[&str]| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_terrarium"));
+        command.args(args).env("XDG_STATE_HOME", folder.path()).env("LC_ALL", "C");
+        let output = command.output().unwrap();
+        assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
+        String::from_utf8(output.stdout).unwrap()
+    };
+    run(&["man-pages", folder.path().to_str().unwrap()]);
+    let (help, fish) = (run(&["--help"]), run(&["completions", "fish"]));
+    let listed = help.rsplit_once("--help):\n").unwrap().1.lines();
+    for command in listed.filter_map(|line| line.split_whitespace().next()) {
+        assert!(folder.path().join(format!("terrarium-{command}.1")).exists(), "{command}");
+        assert!(fish.contains(&format!("-a \"{command}\"")), "{command}");
+    }
+    for shell in ["bash", "zsh"] {
+        assert!(run(&["completions", shell]).contains("--nodes"), "{shell}");
+    }
+}

@@ -1,18 +1,19 @@
-//! What the benches share: the program that is measured, and their own arguments.
+//! Shared support for the benchmarks: the program under test, and argument parsing.
 
 use std::ffi::OsString;
 
 use clap::Parser;
 
-/// The program, built as the bench itself was.
+/// The program, built with the same profile as the benchmark.
 pub const TERRARIUM: &str = env!("CARGO_BIN_EXE_terrarium");
 
-/// The arguments after `cargo bench --bench NAME --`; `--bench` is cargo's own.
+/// Returns the arguments after `cargo bench --bench NAME --`, without the `--bench` that cargo
+/// adds.
 pub fn words() -> Vec<OsString> {
     std::env::args_os().skip(1).filter(|word| word != "--bench").collect()
 }
 
-/// The same, read. Ends the bench when they ask for help or are wrong.
+/// Parses the arguments. Exits on `--help` or a usage error.
 pub fn parse<T: Parser>() -> T {
     T::parse_from(std::iter::once("bench".into()).chain(words()))
 }

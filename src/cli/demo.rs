@@ -23,7 +23,7 @@ use crate::world::state_folder;
 /// Show a lab live in a lecture hall.
 #[derive(Parser)]
 #[command(name = "terrarium demo")]
-struct Args {
+pub(super) struct Args {
     /// Words of the lab's name or title: `terrarium lab list` shows them.
     lab: Vec<String>,
     /// Begin at this step: its number, or words of its title.

@@ -18,7 +18,7 @@ use crate::tools::output::texts;
 /// Join a running world.
 #[derive(Parser)]
 #[command(name = "terrarium enter")]
-struct Args {
+pub(super) struct Args {
     /// The world to join, if several are running.
     #[arg(long, value_name = "NAME")]
     world: Option<String>,

@@ -26,7 +26,7 @@ const MOST: u64 = 16 << 20;
 /// Mark hand-ins.
 #[derive(Parser)]
 #[command(name = "terrarium grade")]
-struct Args {
+pub(super) struct Args {
     /// The course's key.
     #[arg(long, value_name = "KEY")]
     course: String,

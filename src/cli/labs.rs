@@ -37,7 +37,7 @@ const CANNOT: u8 = 3;
 /// The course's tools.
 #[derive(Parser)]
 #[command(name = "terrarium lab")]
-struct Args {
+pub(super) struct Args {
     #[command(subcommand)]
     what: What,
     /// A folder of labs instead of the built-in ones (also: TERRARIUM_LABS).

@@ -1,13 +1,15 @@
 //! # The command line
 //!
-//! The one binary stands in for many tools. [`main`] looks at the name under which it was called (`mount.aufs`,
-//! `gluster`, `lxc-start`, `lab`, …: [`crate::tools`]) and, when that is `terrarium`, at its first argument. One file a verb; a verb is a
-//! function from arguments (without its own name) to an exit code.
+//! [`main`] first checks whether the binary was called by the name of a tool (`mount.aufs`,
+//! `gluster`, `lxc-start`; see [`crate::tools`]). Otherwise its first argument selects a command.
+//! Each command has its own file.
 //!
-//! Exit codes: 0 ok, 1 a check failed, 2 usage, 3 this machine cannot, 4 a lab file is invalid, 5 internal, 130
-//! interrupted; `run` passes on its command's own, with 125 for its own failures.
+//! Exit codes: 0 success, 1 a check failed, 2 usage error, 3 unsupported on this host, 4 invalid
+//! lab file, 5 internal error, 130 interrupted. `run` returns the exit code of its command, or 125
+//! if it fails itself.
 
 mod apparmor;
+mod completions;
 mod demo;
 mod doctor;
 mod enter;
@@ -35,22 +37,24 @@ use crate::tools::args::{language, own_name, parse};
 use crate::tools::output::{fail, say, texts, told};
 use crate::tools::{self, Verb, lab};
 
-/// The program's own verbs, with one line of help; those without one are for the program itself.
+/// The program's commands, each with one line of help. Commands without help are internal.
 const VERBS: &[(&str, Verb, &str)] = &[
-    ("run", run::main, "a fresh world for one command, or a shell"),
+    ("run", run::main, "run a command or a shell in a new world"),
     ("enter", enter::main, "join a running world from another terminal"),
-    ("demo", demo::main, "show a lab live in a lecture hall"),
-    ("moment", moment::main, "the last minute as a file, to show it to others"),
-    ("worlds", worlds::main, "the worlds that run or are kept: list, stop, remove"),
-    ("doctor", doctor::main, "what this machine can do, and what would mend it"),
+    ("demo", demo::main, "present a lab in a lecture"),
+    ("moment", moment::main, "save a world's last minute to a file"),
+    ("worlds", worlds::main, "list, stop or remove worlds"),
+    ("doctor", doctor::main, "check this machine and show how to fix problems"),
     ("probe", doctor::probe, ""),
-    ("report", report::main, "your homework as a page to read and print"),
-    ("explain", report::explain, "what the homework asks you to tell in your own words"),
-    ("submit", report::submit, "your homework as one file to hand in"),
-    ("course", report::course_verb, "join your course, so that the labs are your own"),
-    ("grade", grade::main, "marks for hand-ins"),
-    ("lab", labs::main, "the course's tools: list, new, lint, test, schema"),
-    ("node", node::main, "one Raft node, by hand"),
+    ("report", report::main, "write your report, to read or print"),
+    ("explain", report::explain, "answer the homework's questions in your own words"),
+    ("submit", report::submit, "write the files that you hand in"),
+    ("course", report::course_verb, "join your course, which personalises the labs"),
+    ("grade", grade::main, "grade submissions"),
+    ("lab", labs::main, "list, create, lint and test labs"),
+    ("node", node::main, "run one Raft node manually"),
+    ("completions", completions::main, "print the completion script for a shell"),
+    ("man-pages", completions::man_pages, ""),
     ("screen", screen::main, ""),
     ("typing-hint", screen::typing_hint, ""),
     ("init", |args| init::main(args).into(), ""),
@@ -61,22 +65,22 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("remove-world", internal::remove_world, ""),
 ];
 
-/// Verbs for the machine itself, and not for somebody who is in a world.
+/// Commands that only work on the host, not inside a world.
 const OUTSIDE: [&str; 6] = ["run", "enter", "demo", "worlds", "doctor", "screen"];
 
-/// What stands before the verb.
+/// The options that precede the command.
 #[derive(Parser)]
-struct Chosen {
+struct GlobalOptions {
     #[arg(long, value_name = "LANGUAGE", value_parser = language())]
     lang: Lang,
 }
 
-/// The program: finds the tool by its own name or the verb by its first argument, and runs it.
+/// Runs the tool or command that the program's name and arguments select.
 pub fn main() -> ExitCode {
     crate::i18n::select(|| *texts());
     let mut args: Vec<OsString> = std::env::args_os().collect();
     if let Ok(name) = std::ffi::CString::new(own_name().into_encoded_bytes()) {
-        // `pgrep` and `top` go by this; without it they would say the program's own name.
+        // `pgrep` and `top` show this name, which would otherwise be `terrarium`.
         let _ = nix::sys::prctl::set_name(&name);
     }
     if let Some(run) = tools::find(&own_name()) {
@@ -84,7 +88,7 @@ pub fn main() -> ExitCode {
     }
     if args.get(1).is_some_and(|word| word == "--lang") {
         let words: Vec<_> = args.drain(1..args.len().min(3)).collect();
-        Settings::load().speak(parse::<Chosen>("terrarium", &words).lang);
+        Settings::load().speak(parse::<GlobalOptions>("terrarium", &words).lang);
     }
     let opens = args.get(1).is_none_or(|word| OUTSIDE.iter().any(|verb| *verb == word));
     if opens && !is_shim() && std::env::var_os("TERRARIUM_WORLD").is_some() {
@@ -120,19 +124,19 @@ fn bench(_: &[OsString]) -> ExitCode {
     fail("bench", &texts().get("cli-bench-moved"), 2)
 }
 
-/// Whether the program was called by the name of a tool that it stands in for.
+/// Returns true if the program was called by the name of a tool.
 fn is_shim() -> bool {
     let own = own_name();
     shims::commands().chain(shims::MOUNT_HELPERS.iter().copied()).any(|name| name == own)
 }
 
-/// A first argument that is neither verb nor tool.
+/// Handles a first argument that is not a command or a tool.
 fn other(word: &OsStr) -> ExitCode {
     match word.to_str() {
         Some("help" | "--help" | "-h") => say(&help()),
         Some("--version" | "-V") => println!("terrarium {}", env!("CARGO_PKG_VERSION")),
         _ if is_shim() => {
-            eprintln!("{}: terrarium does not have this command yet", own_name().display());
+            eprintln!("{}: {}", own_name().display(), texts().get("cli-not-provided"));
             return ExitCode::from(3);
         }
         _ => {
@@ -153,7 +157,7 @@ fn help() -> String {
     text
 }
 
-/// Examples at the head of the help.
+/// The examples at the top of the help.
 const EXAMPLES: &str = "  terrarium
   terrarium run
   terrarium run --nodes 3 -- redis-cli -h n1 SET x 5

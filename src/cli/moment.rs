@@ -17,7 +17,7 @@ use crate::world::{Client, moment, wire};
 /// Save the last minute of a world to a file that others can replay.
 #[derive(Parser)]
 #[command(name = "terrarium moment")]
-struct Args {
+pub(super) struct Args {
     /// The file to write.
     file: Option<PathBuf>,
     /// The world to save, if several are running.

@@ -13,7 +13,7 @@ use crate::raft::server::{self, Options, disk::Disk, status};
 /// Run one Raft node.
 #[derive(Parser)]
 #[command(name = "terrarium node")]
-struct Arguments {
+pub(super) struct Arguments {
     /// The node's name
     #[arg(long, required_unless_present = "show_log")]
     name: Option<String>,

@@ -31,7 +31,7 @@ const PRINTERS: &[&str] =
 /// Write the report of your homework: one page, and Markdown beside it.
 #[derive(Parser)]
 #[command(name = "terrarium report")]
-struct ReportArgs {
+pub(super) struct ReportArgs {
     /// A hand-in to read; without one, your own work.
     file: Option<PathBuf>,
     /// The page to write; Markdown and PDF are named after it.
@@ -96,7 +96,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
 /// Put the homework into one file to hand in.
 #[derive(Parser)]
 #[command(name = "terrarium submit")]
-struct SubmitArgs {
+pub(super) struct SubmitArgs {
     /// The file to write.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -290,7 +290,7 @@ fn print(page: &Path, texts: &Texts) -> Result<(), String> {
 /// Write in your own words what a lab asks you to explain.
 #[derive(Parser)]
 #[command(name = "terrarium explain")]
-struct ExplainArgs {
+pub(super) struct ExplainArgs {
     /// Words of the lab's name or title.
     lab: Vec<String>,
 }
@@ -367,7 +367,7 @@ fn warn_of_others(hand_in: &HandIn, texts: &Texts) {
 /// Your place in a course.
 #[derive(Parser)]
 #[command(name = "terrarium course")]
-struct CourseArgs {
+pub(super) struct CourseArgs {
     #[command(subcommand)]
     what: Option<What>,
 }

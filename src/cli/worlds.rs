@@ -15,7 +15,7 @@ use crate::tools::output::texts;
 /// List, stop or remove running and saved worlds.
 #[derive(Parser)]
 #[command(name = "terrarium worlds")]
-struct Args {
+pub(super) struct Args {
     #[command(subcommand)]
     what: Option<What>,
 }

@@ -1,6 +1,7 @@
-//! Arguments of tools and verbs, and their help in the person's language. The English of an argument stands beside it; what another
-//! language says in its place is in its file in `assets/locales`: `help-run`, `help-run-nodes`, … Examples stand there in each:
-//! `help-run-examples`.
+//! Argument parsing, with help and usage errors in the user's language.
+//!
+//! The English help of an argument is its doc comment. Translations are the messages `help-COMMAND`
+//! and `help-COMMAND-ARGUMENT`. The examples of every language are in `help-COMMAND-examples`.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -13,11 +14,11 @@ use crate::i18n::Texts;
 use crate::lab::Lang;
 use crate::tools::output::{say, texts, told};
 
-/// Parses a verb's arguments with clap; where they are not to be had it prints help or the usage error, and ends the program.
+/// Parses a command's arguments. For `--help` or a usage error, prints the message and exits.
 pub fn parse<T: Parser>(name: &str, args: &[OsString]) -> T {
     let words = || std::iter::once(OsString::from(name)).chain(args.iter().cloned());
     T::try_parse_from(words()).unwrap_or_else(|_| {
-        // Only who is told something needs the texts, and reading them takes a while.
+        // Loading the translations is slow, so do it only when there is something to print.
         let prefix = format!("help-{}", name.trim_start_matches("terrarium "));
         let command = translated(T::command(), &prefix, texts());
         let parsed = command
@@ -27,14 +28,17 @@ pub fn parse<T: Parser>(name: &str, args: &[OsString]) -> T {
             let below = args
                 .iter()
                 .find_map(|word| Some(T::command().find_subcommand(word)?.get_name().to_owned()));
-            complain(&below.map_or_else(|| name.into(), |below| format!("{name} {below}")), &error);
+            print_error(
+                &below.map_or_else(|| name.into(), |below| format!("{name} {below}")),
+                &error,
+            );
             std::process::exit(error.exit_code())
         })
     })
 }
 
-/// Says what is wrong with the arguments; in clap's words, as also the help, where there are none in `assets/locales`.
-fn complain(name: &str, error: &clap::Error) {
+/// Prints the help or a usage error. Errors that have no translation keep clap's wording.
+fn print_error(name: &str, error: &clap::Error) {
     let has_value =
         error.get(ContextKind::InvalidValue).is_none_or(|value| !value.to_string().is_empty());
     let id = if has_value { format!("usage-{:?}", error.kind()) } else { "usage-no-value".into() };
@@ -50,22 +54,25 @@ fn complain(name: &str, error: &clap::Error) {
         ("valid", ContextKind::ValidValue),
         ("value", ContextKind::InvalidValue),
     ];
-    let parts = parts
-        .map(|(blank, kind)| (blank, error.get(kind).map(ToString::to_string).unwrap_or_default()));
-    let mut blanks = vec![("name", name)];
-    blanks.extend(parts.iter().map(|(blank, part)| (*blank, part.trim_start_matches("Usage: "))));
-    eprintln!("{name}: {}", told(&id, &blanks));
+    let parts = parts.map(|(placeholder, kind)| {
+        (placeholder, error.get(kind).map(ToString::to_string).unwrap_or_default())
+    });
+    let mut placeholders = vec![("name", name)];
+    placeholders.extend(
+        parts.iter().map(|(placeholder, part)| (*placeholder, part.trim_start_matches("Usage: "))),
+    );
+    eprintln!("{name}: {}", told(&id, &placeholders));
     if error.get(ContextKind::Usage).is_some() {
-        eprintln!("{}", told("usage", &blanks));
+        eprintln!("{}", told("usage", &placeholders));
     }
 }
 
-/// The value of an option that names a language.
+/// Returns the parser for an option that names a language.
 pub fn language() -> impl TypedValueParser<Value = Lang> {
     PossibleValuesParser::new(Lang::ALL.map(Lang::tag)).map(|tag| Lang::from_tag(&tag))
 }
 
-/// The name under which the program was called.
+/// Returns the name under which the program was called.
 pub fn own_name() -> OsString {
     std::env::args_os()
         .next()
@@ -73,7 +80,7 @@ pub fn own_name() -> OsString {
         .unwrap_or_default()
 }
 
-/// What clap says itself, and the text that says it.
+/// clap's fixed phrases, with the ids of their translations.
 const CLAP: &[(&str, &str)] = &[
     ("Usage:", "help-clap-usage"),
     ("Commands:", "help-clap-commands"),
@@ -89,8 +96,8 @@ fn clap_words(said: &str, texts: &Texts) -> String {
     known.fold(said.into(), |said, (words, own)| said.replace(words, &own))
 }
 
-/// The command with every text that the language has; `prefix` is `help-` and the verb.
-fn translated(mut command: Command, prefix: &str, texts: &Texts) -> Command {
+/// Replaces the command's help texts with their translations. `prefix` is `help-COMMAND`.
+pub(crate) fn translated(mut command: Command, prefix: &str, texts: &Texts) -> Command {
     let find = |id: String| texts.find(&id);
     command = command.disable_help_subcommand(true);
     if let Some(about) = find(prefix.into()) {
@@ -118,7 +125,7 @@ fn translated(mut command: Command, prefix: &str, texts: &Texts) -> Command {
 mod tests {
     use super::*;
 
-    /// About, examples and arguments are said in the language that is asked for; what it lacks stays as it was written.
+    /// A text that has no translation keeps its English.
     #[test]
     fn a_help_is_translated() {
         let command = Command::new("terrarium run")

@@ -1,11 +1,14 @@
-//! # The tools: what stands in for other programs' commands
+//! # Tools: the commands that Terrarium provides inside a world
 //!
-//! Inside a world the one binary is on PATH under the names of these tools; it finds here which one it was called as.
+//! In a world, the one binary is on `PATH` under many names, and acts as the tool that it was
+//! called as.
 //!
-//! * [`lxc`]: the `lxc-*` commands. [`gluster`]: `gluster` and the processes of a volume. [`mount`]: the helpers that mount(8) and
-//!   umount(8) call. [`lab`]: what may be done to the world. [`system`]: `sudo`, `apt`, `systemctl`, `getfattr` and what else quick
-//!   starts type.
-//! * [`args`] and [`output`] are shared with the program's own verbs ([`crate::cli`]).
+//! * [`lxc`] has the `lxc-*` commands, and [`gluster`] has `gluster` and its daemons.
+//! * [`mount`] has the helpers that mount(8) and umount(8) call.
+//! * [`lab`] controls the world.
+//! * [`system`] has `sudo`, `apt`, `systemctl`, `ssh` and the other commands that installation
+//!   guides use.
+//! * [`args`] and [`output`] are shared with the program's own commands in [`crate::cli`].
 
 pub mod args;
 pub mod gluster;
@@ -19,7 +22,8 @@ pub mod table;
 use std::ffi::{OsStr, OsString};
 use std::process::ExitCode;
 
-/// What a tool or verb is: its arguments without its own name in, the exit code out.
+/// The entry point of a tool or command. It takes the arguments without its own name and returns
+/// the exit code.
 pub type Verb = fn(&[OsString]) -> ExitCode;
 
 /// Returns the tool that the program acts as when it is called by `name`.

@@ -1,4 +1,4 @@
-//! What tools and verbs say to the person: results on standard output, one line of a failure on standard error.
+//! Output of tools and commands: results go to standard output, and errors to standard error.
 
 use std::fmt::Display;
 use std::io::{IsTerminal, Write, stdout};
@@ -11,13 +11,15 @@ use crate::diagram::width::plain;
 use crate::i18n::Texts;
 use crate::settings::Settings;
 
-/// Writes to standard output; a reader that went away (`| head`) is no failure. On a terminal no name does more than to be read.
+/// Writes to standard output, ignoring a closed pipe (`| head`). On a terminal, control characters
+/// are replaced, so that a file name cannot send escape sequences.
 pub fn say(text: &str) {
     let text = if stdout().is_terminal() { plain(text) } else { text.into() };
     let _ = stdout().write_all(text.as_bytes());
 }
 
-/// The texts of the person's language: the one that was chosen; inside a world nobody has chosen any.
+/// Returns the messages in the user's language. Inside a world there are no saved settings, so the
+/// environment decides.
 pub fn texts() -> &'static Texts {
     static TEXTS: LazyLock<Texts> = LazyLock::new(|| {
         if std::env::var_os("TERRARIUM_WORLD").is_some() {
@@ -29,14 +31,14 @@ pub fn texts() -> &'static Texts {
     &TEXTS
 }
 
-/// The text of this name in the person's language, with its blanks filled in.
-pub fn told(id: &str, blanks: &[(&str, &str)]) -> String {
-    let blanks: Vec<_> =
-        blanks.iter().map(|(name, text)| (*name, FluentValue::from(*text))).collect();
-    texts().with(id, &blanks)
+/// Returns the message `id` in the user's language, with its placeholders filled in.
+pub fn told(id: &str, placeholders: &[(&str, &str)]) -> String {
+    let placeholders: Vec<_> =
+        placeholders.iter().map(|(name, text)| (*name, FluentValue::from(*text))).collect();
+    texts().with(id, &placeholders)
 }
 
-/// Prints the one line of a failure and gives its exit code.
+/// Prints an error and returns its exit code.
 pub fn fail(verb: &str, error: &impl Display, code: u8) -> ExitCode {
     eprintln!("{}: {}", format!("terrarium {verb}").trim_end(), plain(&error.to_string()));
     ExitCode::from(code)

@@ -87,3 +87,5 @@ help-enter-examples =
       terrarium enter                       a shell in the running world
       terrarium enter -- lab status
       terrarium enter --world mine -- ps ax
+cli-not-provided = Terrarium does not provide this command
+cli-lang = Select the language and remember it
