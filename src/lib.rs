@@ -16,6 +16,7 @@
 //! * [`fuse`] and [`sys`] are the FUSE and system call helpers of the union and the volume.
 //! * [`sandbox`] creates the namespaces that isolate a world from the host.
 //! * [`keeper`] is the world's supervisor process. It owns the processes, links and journal.
+//! * `own_node` tests a Raft node that a student has written.
 //! * [`lab`] loads labs from YAML and checks their steps.
 //! * [`i18n`] has the translations, `files` reads and writes users' files, and `settings` stores
 //!   their preferences.
@@ -36,6 +37,7 @@ pub mod fuse;
 pub mod i18n;
 pub mod keeper;
 pub mod lab;
+mod own_node;
 pub mod raft;
 pub mod report;
 pub mod sandbox;

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use clap::{Arg, Command, CommandFactory, Parser};
 use clap_complete::Shell;
 
-use super::{demo, doctor, enter, grade, labs, moment, node, report, run, worlds};
+use super::{demo, doctor, enter, grade, labs, moment, node, raft, report, run, worlds};
 use crate::tools::args::{language, parse, translated};
 use crate::tools::output::{fail, say, texts};
 
@@ -56,6 +56,7 @@ fn program() -> Command {
         report::CourseArgs::command(),
         grade::Args::command(),
         labs::Args::command(),
+        raft::Args::command(),
         node::Arguments::command(),
         Args::command(),
     ];

@@ -19,6 +19,7 @@ mod internal;
 mod labs;
 mod moment;
 mod node;
+mod raft;
 mod report;
 mod run;
 mod screen;
@@ -52,6 +53,7 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("course", report::course_verb, "join your course, which personalises the labs"),
     ("grade", grade::main, "grade submissions"),
     ("lab", labs::main, "list, create, lint and test labs"),
+    ("raft", raft::main, "write and test your own Raft node"),
     ("node", node::main, "run one Raft node manually"),
     ("completions", completions::main, "print the completion script for a shell"),
     ("man-pages", completions::man_pages, ""),

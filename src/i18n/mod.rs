@@ -19,7 +19,7 @@ pub use message::Message;
 macro_rules! catalog {
     ($tag:literal) => {
         catalog!($tag: "common" "screen" "report" "cli" "doctor" "world" "raft" "lab"
-            "union" "volume" "gluster" "container" "machines")
+            "union" "volume" "gluster" "container" "machines" "own-node")
     };
     ($tag:literal: $($area:literal)*) => {
         concat!($(include_str!(concat!("../../assets/locales/", $tag, "/", $area, ".ftl"))),*)

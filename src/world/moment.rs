@@ -54,6 +54,14 @@ pub fn write(client: &Client, until: Option<u64>, whole: bool, file: impl Write)
     packed.finish()?.flush()
 }
 
+/// Writes a moment file that starts with an empty world.
+pub(crate) fn write_events(events: &[Event], file: impl Write) -> io::Result<()> {
+    let mut packed = GzEncoder::new(file, Compression::default());
+    writeln!(packed, "{}", serde_json::to_string(&Beginning::new(World::default()))?)?;
+    events.iter().try_for_each(|event| writeln!(packed, "{}", serde_json::to_string(event)?))?;
+    packed.finish()?.flush()
+}
+
 /// Returns the state after event `seq` (default: the current state) and the events that follow.
 fn since(client: &Client, seq: Option<u64>) -> io::Result<(World, Receiver<Update>)> {
     let (sender, updates) = channel();

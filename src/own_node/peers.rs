@@ -1,0 +1,265 @@
+//! Scripted peers and a client around one real node, n1.
+
+use serde_json::{Value, json};
+
+use super::cluster::Cluster;
+use super::dialect::{Append, Dialect, Rpc};
+use super::finding::{Checked, Finding, Severity};
+use super::packet::{Packet, Sent};
+
+/// How long to wait for something that a correct node must do, in milliseconds. Only a faulty node
+/// makes a test wait this long.
+pub(super) const PATIENCE: u64 = 15_000;
+/// How long to wait for something that a correct node may omit, such as a refusal.
+pub(super) const GRACE: u64 = 2_500;
+const TICK: u64 = 10;
+
+/// The rule name of a script that could not reach a verdict.
+pub(super) const INCONCLUSIVE: &str = "inconclusive";
+
+pub(super) struct Peers<'a> {
+    pub cluster: &'a mut Cluster,
+    pub dialect: &'a Dialect,
+    next_id: u64,
+    /// The highest term in which n1 has campaigned.
+    campaign_term: i64,
+    /// The highest commit index that n1 has announced.
+    pub announced_commit: i64,
+    /// The bodies of n1's replies to the client.
+    replies: Vec<Value>,
+    /// Whether the peers grant pre-votes. Until they do, a node with pre-vote keeps its term.
+    pub allow_elections: bool,
+}
+
+pub(super) fn inconclusive() -> Finding {
+    Finding::new(Severity::NotTested, INCONCLUSIVE)
+}
+
+impl<'a> Peers<'a> {
+    pub fn new(cluster: &'a mut Cluster, dialect: &'a Dialect) -> Self {
+        let replies = Vec::new();
+        Self {
+            cluster,
+            dialect,
+            next_id: 1000,
+            campaign_term: 0,
+            announced_commit: 0,
+            replies,
+            allow_elections: false,
+        }
+    }
+
+    fn id(&mut self) -> u64 {
+        self.next_id += 1;
+        self.next_id
+    }
+
+    /// Requires a basic step that every script builds on. With an inferred dialect, the failure
+    /// could be the tester's own, so the script is only inconclusive.
+    pub fn require(&self, holds: bool, rule: &str) -> Checked {
+        match (holds, self.dialect.is_declared) {
+            (true, _) => Ok(()),
+            (false, true) => Err(Finding::new(Severity::Liveness, rule)),
+            (false, false) => Err(inconclusive()),
+        }
+    }
+
+    /// Consumes n1's messages for up to `ms` milliseconds, until `pick` returns something.
+    pub fn wait<T>(
+        &mut self,
+        ms: u64,
+        mut pick: impl FnMut(&mut Self, &Sent, Rpc) -> Checked<Option<T>>,
+    ) -> Checked<Option<T>> {
+        let deadline = self.cluster.now + ms;
+        loop {
+            // Later messages wait for the next round, so that an endless exchange cannot stop time.
+            for _ in 0..self.cluster.outbox.len() {
+                let Some(sent) = self.cluster.outbox.pop_front() else { break };
+                let rpc = self.dialect.parse(&sent);
+                match &rpc {
+                    Rpc::PreVote if self.allow_elections => self.accept(&sent)?,
+                    Rpc::Vote { term } => self.campaign_term = self.campaign_term.max(*term),
+                    Rpc::Append(append) => {
+                        self.announced_commit =
+                            self.announced_commit.max(append.commit.unwrap_or(0));
+                    }
+                    Rpc::Other if sent.packet.dest == "c2" => {
+                        self.replies.push(sent.packet.body.clone())
+                    }
+                    _ => {}
+                }
+                if let Some(found) = pick(self, &sent, rpc)? {
+                    return Ok(Some(found));
+                }
+            }
+            if self.cluster.now >= deadline {
+                return Ok(None);
+            }
+            self.cluster.advance(TICK)?;
+        }
+    }
+
+    pub fn pause(&mut self, ms: u64) -> Checked {
+        self.wait(ms, |_, _, _| Ok(None::<()>)).map(drop)
+    }
+
+    /// Sends a request and returns n1's verdict, or `None` if it does not reply.
+    fn call(&mut self, request: Option<Packet>, term: i64) -> Checked<Option<bool>> {
+        let request = request.ok_or_else(inconclusive)?;
+        let (from, id) = (request.src.clone(), request.body["msg_id"].clone());
+        let is_stale = term < self.campaign_term;
+        self.cluster.inject(request)?;
+        let verdict = self.wait(GRACE, |_, sent, rpc| {
+            let answered = &sent.packet.body["in_reply_to"];
+            let is_ours = sent.packet.dest == from
+                && (*answered == id || answered.as_u64().is_none_or(|id| id == 0));
+            Ok(match rpc {
+                Rpc::VoteReply { granted: verdict, .. }
+                | Rpc::AppendReply { success: verdict, .. } => is_ours.then_some(verdict),
+                _ => None,
+            })
+        })?;
+        // If n1's own election timer expired during the script, a refusal proves nothing.
+        let was_overtaken = verdict == Some(false) && (is_stale || self.campaign_term >= term);
+        if was_overtaken && term >= 100 { Err(inconclusive()) } else { Ok(verdict) }
+    }
+
+    /// Asks for n1's vote on behalf of a candidate whose log ends with `last` (index, term).
+    pub fn request_vote(
+        &mut self,
+        from: &str,
+        term: i64,
+        last: (i64, i64),
+    ) -> Checked<Option<bool>> {
+        let id = self.id();
+        self.call(self.dialect.request_vote(from, id, term, last), term)
+    }
+
+    /// Sends entries with the given terms after `prev` (index, term), committing nothing.
+    pub fn append(
+        &mut self,
+        from: &str,
+        term: i64,
+        prev: (i64, i64),
+        entries: &[i64],
+    ) -> Checked<Option<bool>> {
+        let (prev_index, prev_term) = prev;
+        self.send_append(
+            from,
+            &Append { term, prev_index, prev_term, entries: entries.to_vec(), commit: None },
+        )
+    }
+
+    pub fn send_append(&mut self, from: &str, append: &Append) -> Checked<Option<bool>> {
+        let id = self.id();
+        self.call(self.dialect.append_entries(from, id, append), append.term)
+    }
+
+    /// Gives n1 `count` entries of term 100 from the leader n2, and confirms that it has them.
+    pub fn fill_log(&mut self, count: usize) -> Checked {
+        let stored = self.append("n2", 100, (0, 0), &vec![100; count])?;
+        self.require(stored == Some(true), "accept-entries")?;
+        let confirmed = self.append("n2", 100, (count as i64, 100), &[])?;
+        self.require(confirmed == Some(true), "accept-heartbeat")
+    }
+
+    /// Grants the vote, or acknowledges the entries, of one of n1's requests.
+    pub fn accept(&mut self, request: &Sent) -> Checked {
+        self.answer(request, None)
+    }
+
+    pub fn answer(&mut self, request: &Sent, refusal_term: Option<i64>) -> Checked {
+        let id = self.id();
+        let reply =
+            self.dialect.reply(&request.packet, id, refusal_term).ok_or_else(inconclusive)?;
+        self.cluster.inject(reply)
+    }
+
+    /// Waits for n1 to ask n2 for a vote in a term above `above`. Returns the request and its term.
+    pub fn next_campaign(&mut self, above: i64) -> Checked<Option<(Sent, i64)>> {
+        self.allow_elections = true;
+        self.wait(PATIENCE, |_, sent, rpc| match rpc {
+            Rpc::Vote { term } if term > above && sent.packet.dest == "n2" => {
+                Ok(Some((sent.clone(), term)))
+            }
+            Rpc::Append(_) => Err(Finding::new(Severity::Safety, "majority-vote")),
+            _ => Ok(None),
+        })
+    }
+
+    /// Votes for n1 until it leads a new term. Returns its first AppendEntries.
+    pub fn elect(&mut self) -> Checked<Append> {
+        self.allow_elections = true;
+        let mut voted_in = i64::MAX;
+        let first = self.wait(PATIENCE, |peers, sent, rpc| match rpc {
+            Rpc::Vote { term } => {
+                voted_in = term;
+                peers.accept(sent).map(|()| None)
+            }
+            Rpc::Append(append) if append.term >= voted_in => Ok(Some(append)),
+            _ => Ok(None),
+        })?;
+        self.require(first.is_some(), "become-leader")?;
+        first.ok_or_else(inconclusive)
+    }
+
+    /// Observes the leader for a few heartbeats, acknowledging the appends that `acknowledge` selects.
+    pub fn observe(&mut self, acknowledge: impl Fn(&Append) -> bool) -> Checked {
+        let (mut seen, earliest) = (0, self.cluster.now + 200);
+        let observed = self.wait(GRACE, |peers, sent, rpc| {
+            let Rpc::Append(append) = rpc else { return Ok(None) };
+            if acknowledge(&append) {
+                peers.accept(sent)?;
+            }
+            seen += 1;
+            Ok((seen > 6 && peers.cluster.now > earliest).then_some(()))
+        });
+        observed.map(drop)
+    }
+
+    /// Sends a client request to n1 and returns its `msg_id`.
+    pub fn request(&mut self, mut body: Value) -> Checked<u64> {
+        let id = self.id();
+        body["msg_id"] = id.into();
+        self.cluster.inject(Packet::new("c2", "n1", body)).map(|()| id)
+    }
+
+    pub fn write(&mut self, value: u64) -> Checked<u64> {
+        self.request(json!({ "type": "write", "key": 0, "value": value }))
+    }
+
+    pub fn replies_to(&self, id: u64) -> Vec<&Value> {
+        self.replies.iter().filter(|reply| reply["in_reply_to"] == id).collect()
+    }
+
+    pub fn was_written(&self, id: u64) -> bool {
+        self.replies_to(id).iter().any(|reply| reply["type"] == "write_ok")
+    }
+
+    /// Acknowledges every append until the client has a reply to request `id`, and returns it.
+    pub fn complete(&mut self, id: u64) -> Checked<Value> {
+        let reply = self.wait(PATIENCE, |peers, sent, rpc| {
+            if matches!(rpc, Rpc::Append(_)) {
+                peers.accept(sent)?;
+            }
+            Ok(peers.replies_to(id).first().map(|reply| (*reply).clone()))
+        })?;
+        Ok(reply
+            .or_else(|| self.replies_to(id).first().map(|reply| (*reply).clone()))
+            .unwrap_or_default())
+    }
+
+    /// Waits for an append to n2 that reaches at least index `index`, without acknowledging it.
+    pub fn hold_append(&mut self, index: i64) -> Checked<(Sent, Append)> {
+        let held = self.wait(GRACE, |_, sent, rpc| match rpc {
+            Rpc::Append(append)
+                if sent.packet.dest == "n2"
+                    && append.prev_index + append.entries.len() as i64 >= index =>
+            {
+                Ok(Some((sent.clone(), append)))
+            }
+            _ => Ok(None),
+        });
+        held?.ok_or_else(inconclusive)
+    }
+}
