@@ -43,6 +43,7 @@ pub mod inherited;
 pub mod init;
 pub mod launch;
 pub mod machines;
+pub(crate) mod netlink;
 pub mod network;
 pub mod private_root;
 pub mod probe;
