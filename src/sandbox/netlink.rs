@@ -155,7 +155,7 @@ impl Netlink {
     }
 
     /// Sends one request and returns the bodies of the replies that precede its acknowledgement.
-    fn request(&self, kind: u16, flags: i32, body: &[u8]) -> io::Result<Vec<Vec<u8>>> {
+    pub fn request(&self, kind: u16, flags: i32, body: &[u8]) -> io::Result<Vec<Vec<u8>>> {
         let mut message = ((HEADER + body.len()) as u32).to_ne_bytes().to_vec();
         message.extend(kind.to_ne_bytes());
         message.extend(((NLM_F_REQUEST | NLM_F_ACK | flags) as u16).to_ne_bytes());
@@ -210,7 +210,7 @@ fn link(index: u32, settings: &[Setting]) -> Vec<u8> {
 }
 
 /// Encodes one attribute: length, type, value, and padding to a multiple of four bytes.
-fn attribute(kind: u16, value: &[u8]) -> Vec<u8> {
+pub(crate) fn attribute(kind: u16, value: &[u8]) -> Vec<u8> {
     let length = 4 + value.len();
     let mut bytes = [&(length as u16).to_ne_bytes()[..], &kind.to_ne_bytes(), value].concat();
     bytes.resize(length.next_multiple_of(4), 0);
