@@ -1,20 +1,24 @@
-//! Raft, deliberately broken: each variant must be caught, and by more than one kind of proof.
+//! Mutation tests: each deliberately broken variant of Raft must fail at least two test suites.
 //!
-//! A variant is a piece of the source and what stands there instead ([`variants::VARIANTS`]). All of them go into one copy of
-//! the program, each behind `if crate::broken(N)`, so that it is built once; the tests then run with one variant switched on
-//! at a time. Not part of the usual tests, for that takes minutes:
+//! A variant is a source fragment and its replacement ([`variants::VARIANTS`]). All variants go
+//! into one copy of the program, each behind `if crate::broken(N)`, so the copy is built only once.
+//! The suites then run with one variant enabled at a time. This takes minutes, so it is not part of
+//! the default tests:
 //!
 //! ```text
 //! cargo test --test raft_broken -- --ignored --nocapture
 //! ```
 //!
-//! Whoever changes the Raft code changes the pieces here; a piece that is not found any more is an error.
+//! When you change the Raft code, update the fragments. A default test checks that they still
+//! match.
 
 #[path = "raft_broken/variants.rs"]
 mod variants;
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::{BufRead, BufReader};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::channel;
@@ -22,9 +26,9 @@ use std::time::Duration;
 
 use variants::VARIANTS;
 
-/// The kinds of proof: modules of `tests/raft.rs`.
-const PROOFS: [&str; 4] = ["golden", "driver", "simulator", "model"];
-/// Whoever runs for so long hangs, which no sound variant does.
+/// The test suites, which are modules of `tests/raft.rs`.
+const SUITES: [&str; 4] = ["golden", "driver", "simulator", "model"];
+/// A suite that runs longer than this is hanging, which counts as a failure.
 const HANGS: Duration = Duration::from_secs(300);
 const SWITCH: &str = "
 /// Whether variant `number` is switched on.
@@ -35,7 +39,40 @@ pub(crate) fn broken(number: usize) -> bool {
 }
 ";
 
-/// The copy, in which every variant can be switched on.
+/// Returns the files under `src` that have variants, with all variants inserted.
+fn broken_sources() -> BTreeMap<&'static str, String> {
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let read = |file: &str| fs::read_to_string(source.join(file)).expect("a source file");
+    let mut files = BTreeMap::from([("lib.rs", read("lib.rs") + SWITCH)]);
+    for (number, variant) in VARIANTS.iter().enumerate() {
+        for (file, sound, broken) in variant.edits {
+            let text = files.entry(*file).or_insert_with(|| read(file));
+            let places = find(text, sound);
+            assert_eq!(places.len(), 1, "{}: `{sound}` must occur once in {file}", variant.name);
+            let both = format!("if crate::broken({number}) {{ {broken} }} else {{ {sound} }}");
+            text.replace_range(places[0].clone(), &both);
+        }
+    }
+    files
+}
+
+/// Finds a fragment, ignoring whitespace so that reformatting the source does not break it.
+fn find(text: &str, fragment: &str) -> Vec<Range<usize>> {
+    let visible = |(_, byte): &(usize, u8)| !byte.is_ascii_whitespace();
+    let (offsets, text): (Vec<usize>, Vec<u8>) = text.bytes().enumerate().filter(visible).unzip();
+    let fragment = fragment.split_whitespace().collect::<String>().into_bytes();
+    let matches = text.windows(fragment.len()).enumerate().filter(|(_, part)| **part == fragment);
+    matches.map(|(at, _)| offsets[at]..offsets[at + fragment.len() - 1] + 1).collect()
+}
+
+#[test]
+fn every_variant_matches_the_source() {
+    let switches = |text: &String| text.matches("if crate::broken(").count();
+    let edits: usize = VARIANTS.iter().map(|variant| variant.edits.len()).sum();
+    assert_eq!(broken_sources().values().map(switches).sum::<usize>(), edits);
+}
+
+/// A copy of the project in which each variant can be enabled.
 struct Copy(PathBuf);
 
 impl Copy {
@@ -62,35 +99,14 @@ impl Copy {
         copy
     }
 
-    /// Puts all variants into the source.
+    /// Writes the source with all variants into the copy.
     fn break_all(&self) {
-        let home = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let mut files = std::collections::BTreeMap::new();
-        let read = |file: &str| {
-            fs::read_to_string(home.join("src").join(file)).expect("a file of the source")
-        };
-        for (number, variant) in VARIANTS.iter().enumerate() {
-            for (file, sound, broken) in variant.edits {
-                let text = files.entry(*file).or_insert_with(|| read(file));
-                assert_eq!(
-                    text.matches(sound).count(),
-                    1,
-                    "{}: `{sound}` must be once in {file}",
-                    variant.name
-                );
-                *text = text.replace(
-                    sound,
-                    &format!("if crate::broken({number}) {{ {broken} }} else {{ {sound} }}"),
-                );
-            }
-        }
-        files.insert("lib.rs", read("lib.rs") + SWITCH);
-        for (file, text) in files {
+        for (file, text) in broken_sources() {
             fs::write(self.0.join("src").join(file), text).expect("the copy can be written");
         }
     }
 
-    /// Builds the tests; gives their program.
+    /// Builds the tests and returns the path of their executable.
     fn build(&self) -> PathBuf {
         let mut cargo = Command::new(env!("CARGO"));
         cargo
@@ -113,20 +129,20 @@ impl Copy {
     }
 }
 
-/// Whether a kind of proof fails with a variant switched on; with none if `number` is past the last. The first test that
-/// fails is enough.
-fn catches(program: &Path, proof: &str, number: usize) -> bool {
+/// Returns true if a suite fails with variant `number` enabled, stopping at the first failure. A
+/// number past the last variant enables none.
+fn catches(program: &Path, suite: &str, number: usize) -> bool {
     let mut command = Command::new(program);
-    command.args([&format!("{proof}::"), "--test-threads", "2"]).env("BROKEN", number.to_string());
+    command.args([&format!("{suite}::"), "--test-threads", "2"]).env("BROKEN", number.to_string());
     let mut tests =
         command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the tests run");
     let mut lines =
         BufReader::new(tests.stdout.take().expect("a pipe")).lines().map_while(Result::ok);
-    let (tell, passed) = channel();
+    let (sender, passed) = channel();
     let mut verdict =
         move || lines.find(|line| line.ends_with("FAILED") || line.starts_with("test result"));
     std::thread::spawn(move || {
-        tell.send(verdict().is_some_and(|line| line.starts_with("test result: ok")))
+        sender.send(verdict().is_some_and(|line| line.starts_with("test result: ok")))
     });
     let passed = passed.recv_timeout(HANGS).unwrap_or(false);
     let _ = tests.kill();
@@ -134,23 +150,23 @@ fn catches(program: &Path, proof: &str, number: usize) -> bool {
     !passed
 }
 
-/// Each variant is caught by two kinds of proof; nobody complains when nothing is broken.
+/// Two suites catch each variant, and all suites pass when no variant is enabled.
 #[test]
-#[ignore = "takes minutes: for whoever changes the Raft code"]
+#[ignore = "takes minutes: run it after changing the Raft code"]
 fn every_variant_is_caught() {
     let copy = Copy::make();
     copy.break_all();
     let program = copy.build();
-    for proof in PROOFS {
+    for suite in SUITES {
         assert!(
-            !catches(&program, proof, VARIANTS.len()),
-            "{proof} must pass when nothing is broken"
+            !catches(&program, suite, VARIANTS.len()),
+            "{suite} must pass when nothing is broken"
         );
     }
     let (mut once, mut twice) = (0, 0);
     for (number, variant) in VARIANTS.iter().enumerate() {
         let by: Vec<&str> =
-            PROOFS.into_iter().filter(|proof| catches(&program, proof, number)).take(2).collect();
+            SUITES.into_iter().filter(|suite| catches(&program, suite, number)).take(2).collect();
         println!(
             "{:60} {}",
             variant.name,
@@ -159,6 +175,6 @@ fn every_variant_is_caught() {
         once += usize::from(!by.is_empty());
         twice += usize::from(by.len() > 1);
     }
-    println!("{once} of {} caught, {twice} by two kinds of proof", VARIANTS.len());
+    println!("{once} of {} caught, {twice} by two suites", VARIANTS.len());
     assert_eq!((once, twice), (VARIANTS.len(), VARIANTS.len()));
 }

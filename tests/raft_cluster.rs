@@ -7,6 +7,10 @@ mod common;
 mod keeper;
 #[path = "raft/linearizable.rs"]
 mod linearizable;
+#[path = "raft_cluster/protocol.rs"]
+mod protocol;
+#[path = "raft_cluster/stored.rs"]
+mod stored;
 #[path = "raft_cluster/storm.rs"]
 mod storm;
 
@@ -23,18 +27,18 @@ use terrarium::world::{Event, What};
 const WRITES: usize = 10_000;
 const CLIENTS: usize = 16;
 
-/// What the clients know at the end.
+/// The results that the clients saw.
 #[derive(Default)]
 struct Tally {
     /// SETs that were acknowledged.
     set: AtomicUsize,
-    /// INCRs that were acknowledged, and those of which nobody knows.
+    /// INCRs that were acknowledged, and INCRs whose outcome is unknown.
     counted: AtomicI64,
     unknown: AtomicI64,
 }
 
-/// 10,000 SETs by 16 clients through a follower, while the leader is killed twice and started again. No acknowledged
-/// write is lost, each INCR counts once, and all logs are equal afterwards.
+/// 10,000 SETs by 16 clients through a follower, while the leader is killed twice and started
+/// again. No acknowledged write is lost, each INCR counts once, and all logs are equal afterwards.
 #[test]
 fn no_acknowledged_write_is_lost_when_leaders_are_killed() {
     let mut cluster = Cluster::start(3);
@@ -67,23 +71,24 @@ fn no_acknowledged_write_is_lost_when_leaders_are_killed() {
     assert_eq!(entries(1), entries(2), "n2's and n3's logs");
 }
 
-/// One client: its share of the SETs, and an INCR after every tenth. When its node is gone it goes to the next.
-fn write(client: usize, addresses: &[std::net::SocketAddr], tally: &Tally) {
+/// Runs one client: its share of the SETs, and an INCR after every tenth. If its node is down, it
+/// connects to the next one.
+fn write(number: usize, addresses: &[std::net::SocketAddr], tally: &Tally) {
     let mut places = addresses.iter().cycle();
     let mut connect = move || wait_for("a node", || Client::connect(*places.next()?).ok());
-    let mut line = connect();
-    for i in (client..WRITES).step_by(CLIENTS) {
-        while line.call(&["SET", &format!("k{i}"), &format!("v{i}")]).ok() != Some(ok()) {
-            line = connect();
+    let mut client = connect();
+    for i in (number..WRITES).step_by(CLIENTS) {
+        while client.call(&["SET", &format!("k{i}"), &format!("v{i}")]).ok() != Some(ok()) {
+            client = connect();
         }
         tally.set.fetch_add(1, SeqCst);
         if i % 10 == 0 {
-            match line.call(&["INCR", "counter"]) {
+            match client.call(&["INCR", "counter"]) {
                 Ok(BytesFrame::Integer(_)) => drop(tally.counted.fetch_add(1, SeqCst)),
                 other => {
                     tally.unknown.fetch_add(1, SeqCst);
                     if other.is_err() {
-                        line = connect();
+                        client = connect();
                     }
                 }
             }
@@ -92,38 +97,38 @@ fn write(client: usize, addresses: &[std::net::SocketAddr], tally: &Tally) {
 }
 
 fn check_values(cluster: &Cluster, tally: &Tally) {
-    let mut line = Client::connect(cluster.client_address(0)).expect("n1 is up");
+    let mut client = Client::connect(cluster.client_address(0)).expect("n1 is up");
     for i in 0..WRITES {
-        let value = line.call(&["GET", &format!("k{i}")]).expect("a reply");
+        let value = client.call(&["GET", &format!("k{i}")]).expect("a reply");
         assert_eq!(value, text(&format!("v{i}")), "SET k{i} was acknowledged");
     }
-    let Ok(BytesFrame::BulkString(counter)) = line.call(&["GET", "counter"]) else {
+    let Ok(BytesFrame::BulkString(counter)) = client.call(&["GET", "counter"]) else {
         panic!("there is a counter")
     };
     let counter: i64 = String::from_utf8_lossy(&counter).parse().expect("a number");
     let (counted, unknown) = (tally.counted.load(SeqCst), tally.unknown.load(SeqCst));
     assert!(
         (counted..=counted + unknown).contains(&counter),
-        "{counted} INCRs were acknowledged, of {unknown} nobody knows, but the counter is {counter}"
+        "{counted} INCRs were acknowledged, {unknown} are unknown, but the counter is {counter}"
     );
 }
 
-/// Whoever is asked, the answer is the same; errors are Redis's; a pipeline is answered in its order.
+/// Every node gives the same replies, errors match Redis's, and a pipeline is answered in order.
 #[test]
-fn any_node_answers_for_all() {
+fn every_node_serves_every_key() {
     let cluster = Cluster::start(3);
-    let mut lines: Vec<Client> =
+    let mut clients: Vec<Client> =
         (0..3).map(|i| Client::connect(cluster.client_address(i)).expect("it is up")).collect();
-    for (i, line) in lines.iter_mut().enumerate() {
-        assert_eq!(line.call(&["INCR", "n"]).ok(), Some(BytesFrame::Integer(i as i64 + 1)));
+    for (i, client) in clients.iter_mut().enumerate() {
+        assert_eq!(client.call(&["INCR", "n"]).ok(), Some(BytesFrame::Integer(i as i64 + 1)));
     }
-    for line in &mut lines {
+    for client in &mut clients {
         assert_eq!(
-            line.call(&["GET", "n"]).ok(),
+            client.call(&["GET", "n"]).ok(),
             Some(text("3")),
             "a read sees every write before it"
         );
-        assert_eq!(line.call(&["GET", "missing"]).ok(), Some(BytesFrame::Null));
+        assert_eq!(client.call(&["GET", "missing"]).ok(), Some(BytesFrame::Null));
         for words in [
             &["APPEND", "log", "a"][..],
             &["APPEND", "log", "b"],
@@ -131,13 +136,13 @@ fn any_node_answers_for_all() {
             &["PING"],
             &["DEL", "log"],
         ] {
-            line.send(words).expect("it is up");
+            client.send(words).expect("it is up");
         }
-        let replies: Vec<_> = (0..5).map(|_| line.receive().expect("a reply")).collect();
+        let replies: Vec<_> = (0..5).map(|_| client.receive().expect("a reply")).collect();
         let pong = BytesFrame::SimpleString("PONG".into());
         let one = BytesFrame::Integer(1);
         assert_eq!(replies, [one.clone(), BytesFrame::Integer(2), text("ab"), pong, one]);
-        let unknown = line.call(&["ZADD", "z", "1", "a"]).expect("a reply");
+        let unknown = client.call(&["ZADD", "z", "1", "a"]).expect("a reply");
         assert!(
             matches!(&unknown, BytesFrame::Error(text) if text.starts_with("ERR unknown command 'ZADD'")),
             "{unknown:?}"
@@ -145,16 +150,16 @@ fn any_node_answers_for_all() {
     }
 }
 
-/// Without a majority a client is told so, instead of waiting for ever.
+/// Without a majority, a client gets an error instead of waiting forever.
 #[test]
 fn without_a_majority_a_client_gets_an_error() {
     let mut cluster = Cluster::start(3);
     let leader = cluster.leader();
     cluster.kill((leader + 1) % 3);
     cluster.kill(leader);
-    let mut line = Client::connect(cluster.client_address((leader + 2) % 3)).expect("it is up");
+    let mut client = Client::connect(cluster.client_address((leader + 2) % 3)).expect("it is up");
     for words in [&["SET", "x", "5"][..], &["GET", "x"]] {
-        let reply = line.call(words).expect("a reply");
+        let reply = client.call(words).expect("a reply");
         assert!(
             matches!(&reply, BytesFrame::Error(text) if text.starts_with("CLUSTERDOWN")),
             "{reply:?}"
@@ -162,45 +167,48 @@ fn without_a_majority_a_client_gets_an_error() {
     }
 }
 
-/// A node that hangs costs the others nothing. A leader that hangs is replaced, and follows when it goes on.
+/// A stopped follower does not block the others. A stopped leader is replaced, and becomes a
+/// follower when it resumes.
 #[test]
-fn a_node_that_hangs_holds_nobody_up() {
+fn a_stopped_node_does_not_block_the_others() {
     let cluster = Cluster::start(3);
     let leader = cluster.leader();
     let (follower, other) = ((leader + 1) % 3, (leader + 2) % 3);
     cluster.signal(follower, SIGSTOP);
-    let mut line = Client::connect(cluster.client_address(leader)).expect("it is up");
+    let mut client = Client::connect(cluster.client_address(leader)).expect("it is up");
     let value = "v".repeat(10_000);
     for i in 0..1000 {
-        assert_eq!(line.call(&["SET", &format!("k{i}"), &value]).ok(), Some(ok()));
+        assert_eq!(client.call(&["SET", &format!("k{i}"), &value]).ok(), Some(ok()));
     }
     cluster.signal(follower, SIGCONT);
     cluster.settle();
     let leader = cluster.leader();
     cluster.signal(leader, SIGSTOP);
     let entry = if leader == other { follower } else { other };
-    let mut line = Client::connect(cluster.client_address(entry)).expect("it is up");
-    wait_for("another leader", || (line.call(&["SET", "x", "5"]).ok() == Some(ok())).then_some(()));
+    let mut client = Client::connect(cluster.client_address(entry)).expect("it is up");
+    wait_for("another leader", || {
+        (client.call(&["SET", "x", "5"]).ok() == Some(ok())).then_some(())
+    });
     cluster.signal(leader, SIGCONT);
     cluster.settle();
     assert_ne!(cluster.leader(), leader, "it follows the one that was elected meanwhile");
 }
 
-/// When the log grows long, a snapshot takes its place; a node that was away meanwhile gets it, and all logs are equal.
+/// A node that was down while the log was compacted gets a snapshot, and all logs end up equal.
 #[test]
-fn a_node_that_was_away_for_long_gets_a_snapshot() {
+fn a_lagging_node_gets_a_snapshot() {
     let mut cluster = Cluster::start(3);
     let leader = cluster.leader();
     let away = (leader + 1) % 3;
     cluster.kill(away);
-    let mut line = Client::connect(cluster.client_address(leader)).expect("it is up");
+    let mut client = Client::connect(cluster.client_address(leader)).expect("it is up");
     let (batch, batches) = (500, 60);
     for round in 0..batches {
         for i in 0..batch {
-            line.send(&["SET", &format!("k{i}"), &format!("v{round}")]).expect("it is up");
+            client.send(&["SET", &format!("k{i}"), &format!("v{round}")]).expect("it is up");
         }
         for _ in 0..batch {
-            assert_eq!(line.receive().ok(), Some(ok()));
+            assert_eq!(client.receive().ok(), Some(ok()));
         }
     }
     cluster.start_node(away);
@@ -218,24 +226,24 @@ fn a_node_that_was_away_for_long_gets_a_snapshot() {
     }
     (0..3).for_each(|i| cluster.start_node(i));
     let leader = cluster.leader();
-    let mut line = Client::connect(cluster.client_address(leader)).expect("it is up");
-    assert_eq!(line.call(&["GET", "k7"]).ok(), Some(text(&format!("v{}", batches - 1))));
+    let mut client = Client::connect(cluster.client_address(leader)).expect("it is up");
+    assert_eq!(client.call(&["GET", "k7"]).ok(), Some(text(&format!("v{}", batches - 1))));
 }
 
-/// Large values pass between nodes; what is too large is refused with words, and the connection goes on.
+/// Large values are forwarded. An oversized one gets an error, and the connection stays open.
 #[test]
 fn large_values() {
     let cluster = Cluster::start(3);
     let leader = cluster.leader();
-    let mut line = Client::connect(cluster.client_address((leader + 1) % 3)).expect("it is up");
+    let mut client = Client::connect(cluster.client_address((leader + 1) % 3)).expect("it is up");
     let value = "v".repeat(5 << 20);
-    assert_eq!(line.call(&["SET", "a", &value]).ok(), Some(ok()));
-    assert_eq!(line.call(&["SET", "b", &value]).ok(), Some(ok()));
-    assert_eq!(line.call(&["GET", "b"]).ok(), Some(text(&value)));
-    assert_eq!(line.call(&["APPEND", "a", &value]).ok(), Some(BytesFrame::Integer(10 << 20)));
-    match line.call(&["GET", "a"]).expect("a reply") {
+    assert_eq!(client.call(&["SET", "a", &value]).ok(), Some(ok()));
+    assert_eq!(client.call(&["SET", "b", &value]).ok(), Some(ok()));
+    assert_eq!(client.call(&["GET", "b"]).ok(), Some(text(&value)));
+    assert_eq!(client.call(&["APPEND", "a", &value]).ok(), Some(BytesFrame::Integer(10 << 20)));
+    match client.call(&["GET", "a"]).expect("a reply") {
         BytesFrame::Error(text) => {
-            assert!(text.contains("too large"), "what is forwarded has its bound: {text}")
+            assert!(text.contains("too large"), "forwarded replies are limited: {text}")
         }
         whole => assert_eq!(
             whole,
@@ -243,12 +251,12 @@ fn large_values() {
             "this node leads meanwhile: nothing is forwarded"
         ),
     }
-    let refused = line.call(&["SET", "c", &"v".repeat((8 << 20) - 3)]).expect("a reply");
+    let refused = client.call(&["SET", "c", &"v".repeat((8 << 20) - 3)]).expect("a reply");
     assert!(matches!(&refused, BytesFrame::Error(text) if text.contains("8388608")), "{refused:?}");
-    assert_eq!(line.call(&["GET", "c"]).ok(), Some(BytesFrame::Null));
+    assert_eq!(client.call(&["GET", "c"]).ok(), Some(BytesFrame::Null));
 }
 
-/// A frozen node's clock stands; each asked tick is exactly one; then it goes on.
+/// A frozen clock advances by exactly one tick per request, and runs again when it is unfrozen.
 #[test]
 fn a_frozen_clock_goes_tick_by_tick() {
     let mut cluster = Cluster::new(3);
@@ -266,17 +274,16 @@ fn a_frozen_clock_goes_tick_by_tick() {
         (15..=30).contains(&ticks),
         "the paper's election timeout is 150 to 300 ms, not {ticks} ticks"
     );
-    let stands =
-        |keeper: &mut Keeper| keeper.ask(words("status")).expect("a status")["term"].clone();
-    assert_eq!(stands(&mut keeper), 1);
+    let term = |keeper: &mut Keeper| keeper.ask(words("status")).expect("a status")["term"].clone();
+    assert_eq!(term(&mut keeper), 1);
     assert_eq!(keeper.ask(Ask::Freeze(false)), Ok(serde_json::Value::Null));
-    wait_for("a second candidacy", || (stands(&mut keeper) != 1).then_some(()));
+    wait_for("a second candidacy", || (term(&mut keeper) != 1).then_some(()));
     assert!(keeper.ask(Ask::Tick(None)).is_err(), "a running clock takes no single tick");
 }
 
-/// In detail each step of a write is an event, caused by the one before it, across nodes.
+/// In detail mode, each step of a write is an event that names its cause, also across nodes.
 #[test]
-fn a_write_is_told_from_cause_to_effect() {
+fn the_events_of_a_write_form_a_causal_chain() {
     let mut cluster = Cluster::new(3);
     let mut keepers: Vec<Keeper> =
         (0..3).map(|i| Keeper::listen(&cluster.keeper_socket(i))).collect();
@@ -286,14 +293,14 @@ fn a_write_is_told_from_cause_to_effect() {
         assert_eq!(keeper.ask(Ask::Detail(true)), Ok(serde_json::Value::Null));
     }
     let leader = cluster.leader();
-    let mut line = Client::connect(cluster.client_address(leader)).expect("it is up");
-    assert_eq!(line.call(&["SET", "x", "5"]).ok(), Some(ok()));
+    let mut client = Client::connect(cluster.client_address(leader)).expect("it is up");
+    assert_eq!(client.call(&["SET", "x", "5"]).ok(), Some(ok()));
     let events = wait_for("the answer's event", || {
         let events = keepers[leader].events();
-        let told = events
+        let answered = events
             .iter()
             .any(|e| matches!(raft(e), Some(RaftEvent::Answered { text, .. }) if text == "OK"));
-        told.then_some(events)
+        answered.then_some(events)
     });
     let position = |what: &str, is: &dyn Fn(&RaftEvent) -> bool| {
         events
@@ -332,9 +339,9 @@ fn a_write_is_told_from_cause_to_effect() {
     );
 }
 
-/// Nodes are led onto the switch and back while clients write: no message of consequence is lost, everybody is answered.
+/// Routing the nodes through the switch and back loses no request and causes no election.
 #[test]
-fn a_new_way_to_a_peer_loses_nothing() {
+fn rerouting_a_peer_loses_nothing() {
     let mut cluster = Cluster::new(3);
     let mut keepers: Vec<Keeper> =
         (0..3).map(|i| Keeper::listen(&cluster.keeper_socket(i))).collect();
@@ -343,7 +350,7 @@ fn a_new_way_to_a_peer_loses_nothing() {
     let leader = cluster.leader();
     let addresses = (0..3).map(|i| (cluster.names[i].clone(), cluster.peer_address(i))).collect();
     let switch = Switch::start(addresses);
-    let mut line = Client::connect(cluster.client_address((leader + 1) % 3)).expect("it is up");
+    let mut client = Client::connect(cluster.client_address((leader + 1) % 3)).expect("it is up");
     for round in 0..6 {
         let via = (round % 2 == 0).then_some(switch.address);
         for keeper in &mut keepers {
@@ -351,20 +358,20 @@ fn a_new_way_to_a_peer_loses_nothing() {
         }
         let before = switch.bytes();
         for i in 1..=20 {
-            assert_eq!(line.call(&["INCR", "n"]).ok(), Some(BytesFrame::Integer(round * 20 + i)));
+            assert_eq!(client.call(&["INCR", "n"]).ok(), Some(BytesFrame::Integer(round * 20 + i)));
         }
         assert_eq!(
             switch.bytes() > before,
             via.is_some(),
-            "round {round}: the way is the one that was asked for"
+            "round {round}: the requested route is used"
         );
     }
     let state = keepers[leader].ask(words("status")).expect("a status");
-    assert_eq!(state["role"], "leader", "nobody had reason to stand for election");
+    assert_eq!(state["role"], "leader", "there was no new election");
 }
 
-/// Whatever is done to a world, its clients see one copy of the data, and all nodes start again. This program runs a second
-/// time inside that world, as the one who does it.
+/// Under random faults, the clients' history is linearizable and all nodes can restart. The test
+/// binary runs a second time inside the world to inject the faults.
 #[test]
 fn clients_see_one_copy_through_a_storm() {
     if std::env::var_os("TERRARIUM_WORLD").is_some() {

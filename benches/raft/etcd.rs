@@ -1,8 +1,8 @@
-//! etcd, through gRPC: as much of HTTP/2 as one call at a time on a connection needs.
+//! A minimal gRPC client for etcd, with just enough HTTP/2 for one call at a time per connection.
 //!
-//! A call is a HEADERS and a DATA frame; the answer is over with the frame that ends the stream. Our headers are literals
-//! (RFC 7541, §6.2.2), so nothing has to be remembered; etcd's are not read but for their end: an answer without a message is an
-//! error.
+//! A call is a HEADERS frame and a DATA frame, and the response ends with the frame that ends the
+//! stream. Request headers are sent as literals (RFC 7541, §6.2.2), so there is no compression
+//! state. Response headers are not decoded: a response without a message counts as an error.
 
 use std::net::SocketAddr;
 use std::process::{Command, Stdio};
@@ -26,7 +26,7 @@ fn address(i: usize, port: u16) -> SocketAddr {
     SocketAddr::from(([127, 42, 8, i as u8 + 1], port))
 }
 
-/// Three etcds with the defaults of etcd: fsync on, heartbeat 100 ms, election 1,000 ms.
+/// Starts three etcd nodes with default settings: fsync on, heartbeat 100 ms, election 1,000 ms.
 pub fn start() -> std::io::Result<Trio> {
     let url = |i, port| format!("http://{}", address(i, port));
     let cluster: Vec<String> = (0..3).map(|i| format!("e{i}={}", url(i, 2380))).collect();
@@ -51,7 +51,8 @@ pub fn start() -> std::io::Result<Trio> {
     })
 }
 
-/// `Maintenance.Status`: its fields 1 (header, with member_id as 2) and 4 (leader) agree on the leader.
+/// Calls `Maintenance.Status`. The member is the leader if its id (field 2 of the header, which is
+/// field 1) equals the leader's id (field 4).
 async fn leads(address: SocketAddr) -> std::io::Result<bool> {
     let mut etcd = Etcd::connect(address).await?;
     let status = etcd.call("/etcdserverpb.Maintenance/Status", &[]).await?;
@@ -73,7 +74,7 @@ enum Value {
     Bytes(Vec<u8>),
 }
 
-/// The fields of a message: numbers and bytes, which are all that a status has. Ends at anything else.
+/// Decodes the varint and bytes fields of a message, and stops at any other wire type.
 fn fields(mut bytes: &[u8]) -> impl Iterator<Item = (u64, Value)> {
     std::iter::from_fn(move || {
         let tag = varint(&mut bytes)?;
@@ -126,7 +127,7 @@ pub struct Etcd {
 }
 
 impl Etcd {
-    /// One unary call. Gives the answer's message.
+    /// Makes one unary call and returns the response message.
     async fn call(&mut self, path: &str, message: &[u8]) -> std::io::Result<Vec<u8>> {
         let id = self.next;
         self.next += 2;
@@ -230,7 +231,7 @@ impl Store for Etcd {
         self.call("/etcdserverpb.KV/Put", &request).await.map(drop)
     }
 
-    /// `Range` of one key; linearizable, for `serializable` is not set.
+    /// Reads one key with `Range`. The read is linearizable because `serializable` is not set.
     async fn get(&mut self, key: &str) -> std::io::Result<()> {
         self.call("/etcdserverpb.KV/Range", &field(1, key.as_bytes())).await.map(drop)
     }

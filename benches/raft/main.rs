@@ -1,8 +1,10 @@
-//! `cargo bench --bench raft`: our nodes beside etcd, in one run on one machine, for only ratios travel.
+//! `cargo bench --bench raft` compares our nodes with etcd in one run on one machine, because only
+//! the ratios carry over to other machines.
 //!
-//! Three nodes each, on loopback, with fsync, values of 100 bytes; closed loops of so many clients, each on a connection of its
-//! own to the leader, writing keys of their own, and reading linearizably. The two take turns, and the median of the rounds is
-//! shown. Both are driven by the same loop; they differ in the protocol alone: RESP here, gRPC ([`etcd`]) there.
+//! Each system has three nodes on loopback, with fsync and 100-byte values. N closed-loop clients,
+//! each with its own connection to the leader, write their own keys or read linearizably. The
+//! systems take turns, and the median of the rounds is shown. The same loop drives both, and only
+//! the protocol differs: RESP for our nodes, gRPC ([`etcd`]) for etcd.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -24,21 +26,24 @@ use serde_json::json;
     after_help = "Needs `etcd` on PATH for the ratios: apt-get install etcd-server"
 )]
 struct Arguments {
-    /// How many clients, one row each
+    /// Numbers of clients, one row each
     #[arg(long, value_delimiter = ',', default_values_t = [1, 16, 64, 256])]
     clients: Vec<usize>,
-    /// Seconds of each measurement
+    /// Duration of each measurement in seconds
     #[arg(long, default_value_t = 3.0)]
     seconds: f64,
-    /// Rounds, of which the median is shown
+    /// Number of rounds; the median is shown
     #[arg(long, default_value_t = 3)]
     rounds: usize,
-    /// One JSON object on stdout
+    /// Print one JSON object
     #[arg(long)]
     json: bool,
+    /// Only check that the benchmark runs: one short round with 1 and 4 clients
+    #[arg(long, conflicts_with_all = ["clients", "seconds", "rounds"])]
+    quick: bool,
 }
 
-/// What is done in a loop.
+/// The measured operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Work {
     /// Writes.
@@ -56,12 +61,12 @@ trait Store: Sized {
     async fn get(&mut self, key: &str) -> std::io::Result<()>;
 }
 
-/// Three processes of one kind, their client addresses, and which of them leads. They end with it.
+/// A three-node cluster with its client addresses and its leader. Dropping it kills the nodes.
 struct Trio {
     processes: Vec<Child>,
     addresses: [SocketAddr; 3],
     leader: usize,
-    /// Goes with it.
+    /// The nodes' data directory.
     data: tempdir::Scratch,
 }
 
@@ -83,7 +88,10 @@ struct Row {
 }
 
 fn main() -> ExitCode {
-    let arguments: Arguments = common::parse();
+    let mut arguments: Arguments = common::parse();
+    if arguments.quick {
+        (arguments.clients, arguments.seconds, arguments.rounds) = (vec![1, 4], 0.2, 1);
+    }
     match run(&arguments) {
         Ok(rows) => {
             show(&rows, arguments.json);
@@ -126,7 +134,7 @@ fn run(arguments: &Arguments) -> std::io::Result<Vec<Row>> {
     Ok(rows)
 }
 
-/// Kills the leader and writes until one of the others has it. Gives the inverse of the seconds it took.
+/// Kills the leader and retries a write on the other nodes. Returns 1 / the seconds until success.
 async fn fail_over<S: Store>(mut trio: Trio) -> std::io::Result<f64> {
     let mut leader = S::connect(trio.addresses[trio.leader]).await?;
     leader.put("key", b"before").await?;
@@ -137,7 +145,7 @@ async fn fail_over<S: Store>(mut trio: Trio) -> std::io::Result<f64> {
         match tokio::time::timeout(Duration::from_millis(500), put(trio.addresses[i])).await {
             Ok(Ok(())) => break,
             _ if begin.elapsed() > Duration::from_secs(30) => {
-                return Err(std::io::Error::other("nobody took over"));
+                return Err(std::io::Error::other("no new leader was elected"));
             }
             _ => tokio::time::sleep(Duration::from_millis(5)).await,
         }
@@ -145,7 +153,7 @@ async fn fail_over<S: Store>(mut trio: Trio) -> std::io::Result<f64> {
     Ok(1.0 / begin.elapsed().as_secs_f64())
 }
 
-/// Operations a second on a fresh trio.
+/// Returns the operations per second on a new cluster.
 async fn measure<S: Store + 'static>(
     trio: Trio,
     row: &Row,
@@ -175,7 +183,7 @@ async fn measure<S: Store + 'static>(
     Ok(done as f64 / time.as_secs_f64())
 }
 
-/// What comes before this is not counted.
+/// Operations during this initial period are not counted.
 const WARM_UP: Duration = Duration::from_millis(500);
 
 async fn client_loop<S: Store>(
@@ -229,7 +237,7 @@ fn start(
     Err(std::io::Error::other("no leader within 20 s; are the ports in use?"))
 }
 
-/// A directory that goes when it is dropped.
+/// A temporary directory that is removed when it is dropped.
 mod tempdir {
     use std::path::{Path, PathBuf};
 
@@ -269,7 +277,8 @@ fn show(rows: &[Row], as_json: bool) {
         let row = |row: &Row| {
             let (ours, theirs) = (median(&row.ours), median(&row.theirs));
             json!({
-                "work": format!("{:?}", row.work).to_lowercase(), "clients": row.clients, "terrarium": ours, "etcd": theirs,
+                "work": format!("{:?}", row.work).to_lowercase(), "clients": row.clients,
+                "terrarium": ours, "etcd": theirs,
                 "ratio": ours.zip(theirs).map(|(ours, theirs)| ours / theirs),
             })
         };

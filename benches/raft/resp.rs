@@ -47,7 +47,7 @@ pub struct Resp {
 }
 
 impl Resp {
-    /// Sends a command; takes a reply that ends with these bytes, or is an error.
+    /// Sends a command and reads until the reply ends with the expected bytes or is an error.
     async fn call(
         &mut self,
         words: &[&[u8]],

@@ -1,10 +1,10 @@
-//! What a Raft node reports: changes of the state of the paper's Figure 2, in its words.
+//! The events that a Raft node reports: changes to the state of Figure 2, in the paper's terms.
 
 use serde::{Deserialize, Serialize};
 
-/// A node's position in the log, from 1; 0 is before the first entry (Figure 2).
+/// A position in the log, starting at 1. Index 0 is before the first entry (Figure 2).
 pub type Index = u64;
-/// A term of office, from 1; 0 before the first (§5.1).
+/// An election term, starting at 1. The term is 0 before the first election (§5.1).
 pub type Term = u64;
 /// A node's name: `n1`.
 pub type NodeName = String;
@@ -13,7 +13,7 @@ pub type NodeName = String;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Role {
-    /// Answers requests; becomes a candidate when it hears nothing.
+    /// Answers requests, and becomes a candidate when its election timeout elapses.
     #[default]
     Follower,
     /// Asks for votes.
@@ -22,20 +22,20 @@ pub enum Role {
     Leader,
 }
 
-/// One log entry as it is shown.
+/// A log entry prepared for display.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryView {
     pub index: Index,
     pub term: Term,
-    /// The command in words: `SET x 5`; `no-op` for a leader's first entry; `nodes n1,n2,n3` for a configuration.
+    /// The command as text, such as `SET x 5`, or `no-op` for a leader's first entry.
     pub text: String,
 }
 
-/// Something that happened to a node. The reporter is the node.
+/// Something that happened on a node, as reported by that node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RaftEvent {
-    /// The node began to run: its durable state, and who else is in the cluster.
+    /// The node started. The event carries its persistent state and the cluster's members.
     Booted {
         term: Term,
         voted_for: Option<NodeName>,
@@ -52,7 +52,8 @@ pub enum RaftEvent {
         role: Role,
         voted_for: Option<NodeName>,
         leader: Option<NodeName>,
-        /// Why, as a word for the texts: `election_timeout`, `won`, `higher_term`, `found_leader`, `voted`, `split`.
+        /// The reason, as a message key: `election_timeout`, `won`, `higher_term`, `found_leader`,
+        /// `voted` or `split`.
         why: String,
     },
     /// It granted or refused a vote (§5.2, §5.4.1).
@@ -60,41 +61,43 @@ pub enum RaftEvent {
         term: Term,
         candidate: NodeName,
         granted: bool,
-        /// Why refused: `stale_term`, `already_voted`, `log_not_up_to_date`; empty when granted.
+        /// The reason for a refusal: `stale_term`, `already_voted` or `log_not_up_to_date`. Empty
+        /// if the vote was granted.
         why: String,
     },
     /// A candidate counted a vote.
     Votes {
-        /// Who has voted for it in this term, as far as it has heard; itself first.
+        /// The nodes whose votes it has received in this term, starting with itself.
         from: Vec<NodeName>,
     },
-    /// Its election timer was (re)started: follower and candidate alone.
+    /// A follower or candidate reset its election timer.
     Timer {
-        /// How long until the election timeout, in microseconds of wall time at the speed of now.
+        /// Time until the election timeout, in wall-clock microseconds at the current speed.
         timeout_us: u64,
     },
     /// Entries were appended to its log and are durable.
     Appended {
-        /// The new entries, ascending; of a large batch only the last [`TAIL`].
+        /// The new entries in order. For a large batch, only the last [`TAIL`] entries.
         entries: Vec<EntryView>,
     },
     /// Entries from this index on were removed: they conflicted with the leader's (§5.3).
     Truncated { from: Index },
-    /// It refused an AppendEntries: its log has no such prevLogIndex/prevLogTerm (§5.3). The leader may try `hint` next.
+    /// It rejected an AppendEntries because its log has no entry that matches prevLogIndex and
+    /// prevLogTerm (§5.3). The leader can retry at `hint`.
     Refused { leader: NodeName, prev_index: Index, hint: Index },
-    /// commitIndex rose.
+    /// commitIndex increased.
     Committed { index: Index },
-    /// lastApplied rose.
+    /// lastApplied increased.
     Applied { index: Index },
     /// A leader's view of a follower changed (nextIndex and matchIndex of Figure 2).
     Progress { peer: NodeName, next: Index, matched: Index },
     /// A snapshot replaced the log up to here (§7).
     Snapshot { index: Index, term: Term },
-    /// A client's request came in at this node.
+    /// This node received a client request.
     Asked { request: String, text: String, forwarded_to: Option<NodeName> },
-    /// The client got its answer from this node.
+    /// This node replied to a client.
     Answered { request: String, text: String },
 }
 
-/// How many entries of a log are reported and shown at most.
+/// The maximum number of log entries that are reported and displayed.
 pub const TAIL: usize = 200;

@@ -1,10 +1,11 @@
 //! The log (Figure 2, §5.3), in memory.
 //!
-//! Entries follow each other without a gap. What a snapshot replaced (§7) is gone: the log then begins behind
-//! `base`, the snapshot's lastIncludedIndex, whose term is still known because the consistency check asks for it.
-//! Position 0 of term 0 is before every log, so that the check of the first entry needs no special case.
+//! The entries have consecutive indexes. Entries that a snapshot replaced (§7) are removed, and the
+//! log then starts after `base`, the snapshot's lastIncludedIndex. The term of `base` is kept for
+//! the AppendEntries consistency check. A log without a snapshot has the base (0, 0), so the check
+//! needs no special case for the first entry.
 //!
-//! The log does not know the disk. What has to be written there is told as [`super::effects::Persist`].
+//! The log does no I/O. Changes are passed to the driver as [`super::effects::Persist`].
 
 use std::collections::VecDeque;
 
@@ -21,7 +22,7 @@ pub struct Snapshot {
     pub index: Index,
     /// lastIncludedTerm: that entry's term.
     pub term: Term,
-    /// The state machine, encoded; opaque here.
+    /// The encoded state machine. The log does not interpret it.
     pub data: Bytes,
 }
 
@@ -32,10 +33,11 @@ pub struct Log {
 }
 
 impl Log {
-    /// A log that was read from disk: what follows a snapshot that ends at index and term `base`; (0, 0) for none.
+    /// Creates a log from stored entries. `base` is the last index and term of the snapshot that
+    /// precedes them, or (0, 0) if there is none.
     ///
     /// # Panics
-    /// If the entries have a gap: then the disk broke its promise.
+    /// If the indexes are not consecutive, which means that the storage is corrupt.
     pub fn new(base: (Index, Term), entries: Vec<Entry>) -> Self {
         for (entry, expected) in entries.iter().zip(base.0 + 1..) {
             assert_eq!(entry.index, expected, "the log on disk has a gap");
@@ -43,7 +45,8 @@ impl Log {
         Self { base, entries: entries.into() }
     }
 
-    /// lastIncludedIndex and lastIncludedTerm of the snapshot before the log; (0, 0) if there is none.
+    /// lastIncludedIndex and lastIncludedTerm of the snapshot before the log; (0, 0) if there is
+    /// none.
     pub fn base(&self) -> (Index, Term) {
         self.base
     }
@@ -63,7 +66,7 @@ impl Log {
         self.entries.back().map_or(self.base.1, |e| e.term)
     }
 
-    /// Term at an index: of an entry, of the snapshot's end, or of position 0. `None` where nothing is known.
+    /// Returns the term of the entry or base at `index`, or `None` if the index is outside the log.
     pub fn term_at(&self, index: Index) -> Option<Term> {
         if index == self.base.0 { Some(self.base.1) } else { self.get(index).map(|e| e.term) }
     }
@@ -73,7 +76,7 @@ impl Log {
         self.entries.get(usize::try_from(offset).ok()?)
     }
 
-    /// The entries from `from` to `to`, both included, as far as there are any.
+    /// Returns the existing entries from `from` to `to`, inclusive.
     pub fn range(&self, from: Index, to: Index) -> impl DoubleEndedIterator<Item = &Entry> {
         let offset = |index: Index| {
             (index.saturating_sub(self.first_index()) as usize).min(self.entries.len())
@@ -82,13 +85,14 @@ impl Log {
         self.entries.range(from..to.max(from))
     }
 
-    /// The entries from `from` on that fit into one message: at least one, at most `count`, about `bytes` together.
+    /// Returns the entries for one message, starting at `from`: at most `count` entries and about
+    /// `bytes` bytes. The first entry is included whatever its size.
     pub fn batch(&self, from: Index, count: usize, bytes: usize) -> Vec<Entry> {
         let mut sum = 0;
         let fits = |entry: &&Entry| {
-            let room = sum == 0 || sum + entry.size() <= bytes;
+            let fits = sum == 0 || sum + entry.size() <= bytes;
             sum += entry.size();
-            room
+            fits
         };
         self.range(from, self.last_index()).take(count).take_while(fits).cloned().collect()
     }
@@ -104,33 +108,33 @@ impl Log {
 
     /// Removes the entry at `from` and all that follow it (§5.3).
     pub fn truncate(&mut self, from: Index) {
-        assert!(from > self.base.0, "what a snapshot holds is committed and stays");
+        assert!(from > self.base.0, "entries in a snapshot are never removed");
         self.entries.truncate((from - self.first_index()) as usize);
     }
 
-    /// The first index of the run of entries of one term that `index` belongs to (§5.3's hint for a leader).
+    /// Returns the first index that has the same term as `index` (the conflict hint of §5.3).
     pub fn first_of_term(&self, index: Index) -> Index {
         let Some(term) = self.term_at(index) else { return self.last_index() + 1 };
         let earlier = self.range(self.first_index(), index).rev();
         index + 1 - earlier.take_while(|e| e.term == term).count() as Index
     }
 
-    /// Whether a candidate's log is at least as up-to-date as this one (§5.4.1): "If the logs have last entries with
-    /// different terms, then the log with the later term is more up-to-date. If the logs end with the same term, then
-    /// whichever log is longer is more up-to-date."
+    /// Whether a candidate's log is at least as up-to-date as this one (§5.4.1): "If the logs have
+    /// last entries with different terms, then the log with the later term is more up-to-date. If
+    /// the logs end with the same term, then whichever log is longer is more up-to-date."
     pub fn is_up_to_date(&self, last_log_index: Index, last_log_term: Term) -> bool {
         (last_log_term, last_log_index) >= (self.last_term(), self.last_index())
     }
 
-    /// Forgets the entries up to and including `index`, which a snapshot now holds (§7).
+    /// Removes the entries up to and including `index`, which a snapshot now contains (§7).
     pub fn compact(&mut self, index: Index) {
         let Some(term) = self.term_at(index) else { return };
         self.entries.drain(..(index - self.base.0) as usize);
         self.base = (index, term);
     }
 
-    /// Begins anew behind a snapshot. An own entry with the snapshot's last index and term keeps what follows it (§7:
-    /// "retain log entries following it").
+    /// Makes the log start after an installed snapshot. If the log has an entry with the snapshot's
+    /// last index and term, later entries are kept (§7: "retain log entries following it").
     pub fn install(&mut self, index: Index, term: Term) {
         if self.term_at(index) == Some(term) {
             self.compact(index);

@@ -1,11 +1,12 @@
-//! What nodes say to each other, and what a log holds.
+//! The messages between nodes, and the contents of the log.
 //!
-//! [`Rpc`] is the paper's: the two calls of Figure 2 and the one of Figure 13, each with its reply, field by field
-//! under the paper's names. An RPC here is two one-way messages that may each be lost, delayed, doubled or
-//! overtaken: a reply therefore carries what is needed to place it (the match index, the refused prevLogIndex).
+//! [`Rpc`] has the two calls of Figure 2 and the call of Figure 13, each with its reply, under the
+//! paper's field names. An RPC is two one-way messages, and either can be lost, delayed, duplicated
+//! or reordered. A reply therefore identifies its request by the match index or the rejected
+//! prevLogIndex.
 //!
-//! [`Message`] adds the one thing that the paper leaves to the reader: "the server … rejects the request and supplies
-//! information about the leader" (§8) becomes [`Message::Forward`], since a client here may ask any node.
+//! [`Message`] adds request forwarding. In §8, a follower rejects a request and names the leader.
+//! Here it sends a [`Message::Forward`] instead, so a client may connect to any node.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -13,14 +14,15 @@ use serde::{Deserialize, Serialize};
 use super::event::{EntryView, Index, NodeName, Term};
 use super::kv::{Command, Reply, Write};
 
-/// A client session: one connection to one node during one of that node's lives. Never used again.
+/// Identifies a client session, which is one connection to one node. An id is never reused.
 ///
-/// The upper 8 bits tell the node, the next 24 its life, the lower 32 count its connections; shown as `c7`.
+/// The upper 8 bits are the node's number, the next 24 bits are its start count, and the lower 32
+/// bits count its connections. Displayed as `c7`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ClientId(pub u64);
 
 impl ClientId {
-    /// The number of the node that it is connected to.
+    /// Returns the number of the node that the client is connected to.
     pub fn node(self) -> u8 {
         (self.0 >> 56) as u8
     }
@@ -32,7 +34,7 @@ impl std::fmt::Display for ClientId {
     }
 }
 
-/// A client's request, for life: the serial number that §8 asks for. Shown as `c7:42`.
+/// Identifies a request across retries, with the serial number of §8. Displayed as `c7:42`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct RequestId {
     pub client: ClientId,
@@ -50,12 +52,12 @@ impl std::fmt::Display for RequestId {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Request {
     pub id: RequestId,
-    /// Every request of the session with a lower serial number was answered: the state machine may forget them.
+    /// The client has the replies to all lower serial numbers, so the state machine may drop them.
     pub settled: u64,
     pub command: Write,
 }
 
-/// What a log entry carries.
+/// The content of a log entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Payload {
     /// A new leader's first entry, so that it learns what is committed (§8).
@@ -72,7 +74,7 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The entry as it is shown: `SET x 5`, `no-op`.
+    /// Returns the entry for display, with a text such as `SET x 5` or `no-op`.
     pub fn view(&self) -> EntryView {
         let text = match &self.payload {
             Payload::Noop => "no-op".into(),
@@ -104,15 +106,16 @@ pub enum Rpc {
         prev_log_term: Term,
         entries: Vec<Entry>,
         leader_commit: Index,
-        /// The leader's count of heartbeat rounds in this term, from 1, echoed in the reply: proof for reads (§8).
+        /// The leader's heartbeat round in this term, starting at 1. The reply echoes it, which
+        /// confirms the leadership for reads (§8).
         round: u64,
     },
     /// Answer to `AppendEntries`.
     AppendEntriesReply {
         term: Term,
-        /// Whether the follower had an entry that matches prevLogIndex and prevLogTerm, and up to where it now agrees.
+        /// Whether prevLogIndex and prevLogTerm matched, and up to which index the logs agree.
         outcome: AppendOutcome,
-        /// The request's round; 0, which no request has, if the request was of a term that is over.
+        /// The request's round, or 0 if the request was from an earlier term.
         round: u64,
     },
     /// "Invoked by leader to send chunks of a snapshot to a follower" (§7, Figure 13).
@@ -129,24 +132,25 @@ pub enum Rpc {
     InstallSnapshotReply {
         term: Term,
         last_included_index: Index,
-        /// How many bytes of the snapshot the follower has in a row.
+        /// The number of contiguous snapshot bytes that the follower has received.
         received: u64,
-        /// Whether the follower's log now begins behind the snapshot.
+        /// Whether the follower now has everything that the snapshot contains.
         installed: bool,
         round: u64,
     },
 }
 
-/// How an `AppendEntries` went.
+/// The result of an `AppendEntries`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum AppendOutcome {
     /// The logs agree up to this index (prevLogIndex and the entries of the message).
     Matched(Index),
     /// There was no entry at prevLogIndex with prevLogTerm.
     Refused {
-        /// The request's prevLogIndex: tells a late refusal from a new one.
+        /// The request's prevLogIndex, which lets the leader recognise a stale rejection.
         prev_log_index: Index,
-        /// Where the leader may try next: the first index of the conflicting term, or one past the log's end (§5.3).
+        /// Where the leader may try next: the first index of the conflicting term, or one past the
+        /// log's end (§5.3).
         hint: Index,
     },
 }
@@ -165,10 +169,10 @@ impl Rpc {
     }
 }
 
-/// What a client asks of the node that it is connected to, which passes it on to the leader.
+/// A request that a client sent to its node, and that the node passes to the leader.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ClientRequest {
-    /// Its name; the serial number follows that of the client's last request.
+    /// Its serial number is one higher than that of the client's previous request.
     pub id: RequestId,
     pub settled: u64,
     pub command: Command,
@@ -178,14 +182,14 @@ pub struct ClientRequest {
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Message {
     Rpc(Rpc),
-    /// A follower passes its clients' requests on to the leader (§8), each client's in its order.
+    /// Client requests that a follower passes to the leader (§8), in each client's order.
     Forward(Vec<ClientRequest>),
-    /// The leader's answers to what was forwarded.
+    /// The leader's replies to forwarded requests.
     ForwardReply(Vec<(RequestId, Reply)>),
 }
 
 impl Message {
-    /// Its name on the link: `AppendEntries`.
+    /// Returns the name of the message type, such as `AppendEntries`.
     pub fn kind(&self) -> &'static str {
         match self {
             Message::Rpc(Rpc::RequestVote { .. }) => "RequestVote",
@@ -200,7 +204,7 @@ impl Message {
     }
 }
 
-/// Its telling arguments, short: `term 3, prevLogIndex 7 (term 2), 1 entry, leaderCommit 6`.
+/// Shows the main fields, such as `term 3, lastLogIndex 7, lastLogTerm 2`.
 impl std::fmt::Display for Message {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {

@@ -1,18 +1,21 @@
-//! # Raft: how machines that fail agree on one log
+//! # Raft: how a cluster agrees on one log although nodes fail
 //!
-//! The course says: "a leader replicates commands to its followers; a command that a majority stores is committed". This
-//! folder is that sentence with all its conditions, after Ongaro and Ousterhout, *In Search of an Understandable
-//! Consensus Algorithm (Extended Version)*, 2014 ("the paper"; § and Figure are its sections and figures).
+//! A leader replicates commands to its followers, and a command is committed once a majority has
+//! stored it. This module implements that rule with all its conditions. It follows Ongaro and
+//! Ousterhout, *In Search of an Understandable Consensus Algorithm (Extended Version)*, 2014,
+//! called "the paper" here. "§" and "Figure" refer to it.
 //!
 //! Read in this order:
 //!
-//! * [`message`]: what nodes say to each other, field by field as in Figure 2; [`log`]: the log;
-//! * [`node`]: a server, Figure 2 as code: elections, replication, commitment, linearizable reads. [`progress`]: how a
-//!   leader feeds a follower; [`effects`]: what a driver has to do after a step, in the order that makes it safe;
-//! * [`kv`]: the state machine, which also knows which requests were already applied (§8);
-//! * [`replica`]: a node, its state machine and its clients together: forwarding, retrying, answering once.
+//! * [`message`]: the RPCs, with the fields of Figure 2; [`log`]: the log.
+//! * [`node`]: one server, with elections, replication, commitment and linearizable reads.
+//! * [`progress`]: flow control from the leader to one follower.
+//! * [`effects`]: the work that a driver must do after a step, and its order.
+//! * [`kv`]: the state machine, which also detects duplicate requests (§8).
+//! * [`replica`]: a node with its state machine and clients. It forwards and retries requests.
 //!
-//! All of that is pure: no clock, socket, disk, thread or luck. [`server`] is the process around it.
+//! These modules are pure: they use no clock, socket, disk, thread or system randomness. [`server`]
+//! is the process that drives them.
 
 pub mod effects;
 mod event;

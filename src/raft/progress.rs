@@ -1,31 +1,34 @@
-//! A leader's view of one follower: nextIndex and matchIndex (Figure 2), and how fast it may be fed.
+//! The leader's state for one follower: nextIndex and matchIndex (Figure 2), and flow control.
 //!
-//! Figure 2 has the leader send and wait. Here it may run ahead, within bounds:
+//! In Figure 2 the leader waits for each reply. Here it pipelines messages, using three modes:
 //!
-//! * **Probe**: where the follower's log agrees is not known. One message at a time, sent again with each heartbeat.
-//! * **Replicate**: it is known. nextIndex runs ahead of matchIndex with each message sent, and up to [`IN_FLIGHT`]
-//!   messages may be unanswered; what comes in meanwhile travels together in the next one.
-//! * **Snapshot**: what it lacks is in no log any more; chunks of a snapshot go out, one at a time.
+//! * **Probe**: the leader does not know where the logs agree. It sends one message at a time and
+//!   repeats it with each heartbeat.
+//! * **Replicate**: the logs agree up to matchIndex. nextIndex advances with each message, and up
+//!   to [`IN_FLIGHT`] messages may be unanswered. Entries that arrive while the window is full are
+//!   batched into the next message.
+//! * **Snapshot**: the follower needs entries that were compacted away. The leader sends a
+//!   snapshot, one chunk at a time.
 
 use std::collections::VecDeque;
 
 use super::event::Index;
 
-/// How many AppendEntries with entries may be on their way to one follower.
+/// The maximum number of unanswered AppendEntries with entries, per follower.
 pub const IN_FLIGHT: usize = 4;
 
-/// How a follower is fed.
+/// How the leader sends entries to a follower.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Mode {
-    /// One message at a time; `asked`: it is on its way.
+    /// One message at a time. `asked` is true while that message is unanswered.
     Probe { asked: bool },
-    /// A stream; the last index of each message on its way.
+    /// Pipelined messages, with the last index of each unanswered one.
     Replicate(VecDeque<Index>),
     /// Chunks of the snapshot that ends at `index`; the follower has `received` bytes.
     Snapshot { index: Index, received: u64 },
 }
 
-/// What the leader knows of a follower.
+/// The leader's view of one follower.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Progress {
     /// "Index of the next log entry to send to that server" (Figure 2).
@@ -38,7 +41,7 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// As a new leader begins: nextIndex one past its last entry, matchIndex 0.
+    /// Returns a new leader's initial values: nextIndex is after its last entry, matchIndex is 0.
     pub fn new(last_index: Index) -> Self {
         Self {
             next_index: last_index + 1,
@@ -69,14 +72,15 @@ impl Progress {
         }
     }
 
-    /// A probe may be sent again: the time of a heartbeat has passed.
+    /// Allows another probe, because a heartbeat interval has passed.
     pub fn retry(&mut self) {
         if let Mode::Probe { asked } = &mut self.mode {
             *asked = false;
         }
     }
 
-    /// The follower's log agrees up to `index`: "update nextIndex and matchIndex for follower" (Figure 2).
+    /// The follower's log agrees up to `index`: "update nextIndex and matchIndex for follower"
+    /// (Figure 2).
     pub fn matched(&mut self, index: Index) {
         self.match_index = self.match_index.max(index);
         self.next_index = self.next_index.max(self.match_index + 1);
@@ -90,8 +94,8 @@ impl Progress {
         }
     }
 
-    /// The follower refused: "decrement nextIndex and retry" (Figure 2), by its hint in one stride (§5.3). A late
-    /// refusal changes nothing.
+    /// Handles a rejection: "decrement nextIndex and retry" (Figure 2), jumping directly to the
+    /// follower's hint (§5.3). A stale rejection is ignored.
     pub fn refused(&mut self, prev_log_index: Index, hint: Index) {
         let late = match &self.mode {
             Mode::Probe { .. } => prev_log_index + 1 != self.next_index,

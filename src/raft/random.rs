@@ -1,8 +1,9 @@
-//! Chance from a seed.
+//! A seeded random number generator.
 //!
-//! Raft needs luck in one place: "election timeouts are chosen randomly from a fixed interval" (§5.2). A core that is
-//! to run the same in a process, a simulator and a golden script may not take its luck from the system, so it draws from
-//! this generator (SplitMix64, Steele, Lea and Flood 2014): a few lines, good enough for spreading timers, no more.
+//! Raft needs randomness in one place: "election timeouts are chosen randomly from a fixed
+//! interval" (§5.2). The core must behave identically in a process, in the simulator and in a
+//! golden script, so it cannot use system randomness. This generator is SplitMix64 (Steele, Lea and
+//! Flood 2014). It is good enough to spread out timers, and is not cryptographic.
 
 /// A stream of pseudo-random numbers. The same seed gives the same stream.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -21,7 +22,7 @@ impl Chance {
         z ^ (z >> 31)
     }
 
-    /// A number in `low..=high`. Both ends can occur.
+    /// Returns a number in `low..=high`.
     pub fn between(&mut self, low: u64, high: u64) -> u64 {
         debug_assert!(low <= high, "an empty range {low}..={high}");
         low + self.draw() % (high - low + 1)

@@ -1,21 +1,22 @@
-//! A node, its state machine and its clients together (§8).
+//! A node together with its state machine and its clients (§8).
 //!
-//! A client may ask any node. The replica remembers each request that its own clients wait for, and gets it to whoever
-//! leads: to its own [`Node`], or in a [`Message::Forward`] to another. As soon as an entry with the request's
-//! name is applied *anywhere it hears of* (here, or at the leader, which then sends a [`Message::ForwardReply`]) the client
-//! gets its answer. If the leader changes, or nothing comes back, the request goes out again under the same name, and the
-//! session table of the state machine sees to it that it is applied once.
+//! A client may connect to any node. The replica keeps each pending request of its own clients and
+//! passes it to the leader: directly to its own [`Node`], or to another node in a
+//! [`Message::Forward`]. The client gets its reply when this replica applies the entry or receives
+//! the leader's [`Message::ForwardReply`], whichever happens first. If the leader changes or does
+//! not reply, the request is sent again with the same id. The state machine's session table ensures
+//! that it is applied only once.
 //!
-//! A client is never left without a word: after [`Replica::set_client_timeout`] it is told that nobody answered, and,
-//! for a write that may be in some log, that it may still happen.
+//! Every request gets a reply. After the timeout set with [`Replica::set_client_timeout`], the
+//! client gets an error. For a write that may already be in a log, the error says that the write
+//! may still be applied.
 //!
-//! The replica carries out `apply` and `readable` of the node's effects itself, on the state machine, and puts what comes of
-//! it into `answer` and `send`; so its driver sees to disk, network and clients alone. Since all of that is pure and in one
-//! value, the order of [`super::effects`] is kept: nothing is seen of an applied entry before the driver has persisted.
+//! The replica handles the `apply` and `readable` effects itself and puts the results into `answer`
+//! and `send`, so its driver deals only with the disk, the network and the clients. This keeps the
+//! order of [`super::effects`]: the results are part of the same value, and the driver releases
+//! them only after it has persisted.
 
 use std::collections::{BTreeMap, HashMap};
-
-use bytes::Bytes;
 
 use super::effects::{Effects, ReadId, Unanswered};
 use super::event::{Index, NodeName, RaftEvent, Role, Term};
@@ -24,26 +25,27 @@ use super::log::Snapshot;
 use super::message::{ClientRequest, Entry, Message, Outgoing, Payload, Request, RequestId};
 use super::node::{ELECTION_TIMEOUT, Node, NotLeader};
 
-/// A request that was not answered goes out again after so many ticks: the longest election timeout.
+/// Ticks after which an unanswered request is sent again: the longest election timeout.
 const RETRY: u64 = *ELECTION_TIMEOUT.end();
-/// A client waits so many ticks by default: ten longest election timeouts.
+/// The default client timeout in ticks: ten times the longest election timeout.
 const CLIENT_TIMEOUT: u64 = 10 * RETRY;
-/// A snapshot is taken at each multiple of so many entries,
+/// A snapshot is taken at every multiple of this index.
 const SNAPSHOT_EVERY: Index = 16_384;
-/// and replaces the log when so many more are applied, so that a follower that is a little behind gets entries.
+/// A snapshot replaces the log only after this many further entries have been applied, so that a
+/// follower that is slightly behind can still catch up from the log.
 const SNAPSHOT_LAG: Index = 8_192;
 
-/// About so many bytes are forwarded in one message at most.
+/// The approximate size limit of a `Forward` or `ForwardReply` message, in bytes.
 const MESSAGE_BYTES: usize = 8 << 20;
 
-/// A request of a client of this node, under way.
+/// A pending request from one of this node's clients.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Waiting {
     request: ClientRequest,
-    /// When it came, and when it was sent last, in ticks.
+    /// The tick at which it arrived, and the tick at which it was last sent.
     since: u64,
     sent: u64,
-    /// To whom it was sent, and in which term.
+    /// The leader that it was last sent to, and that leader's term.
     to: Option<(NodeName, Term)>,
 }
 
@@ -55,12 +57,12 @@ pub struct Replica {
     now: u64,
     client_timeout: u64,
     waiting: BTreeMap<RequestId, Waiting>,
-    /// As a leader: from whom an unapplied request was forwarded.
+    /// On the leader: the node that each unapplied request came from.
     forwarded: HashMap<RequestId, NodeName>,
-    /// As a leader: the reads that the node is to confirm.
-    reads: HashMap<ReadId, (NodeName, RequestId, Bytes)>,
+    /// On the leader: the reads that are waiting for confirmation of its leadership.
+    reads: HashMap<ReadId, (NodeName, RequestId, Command)>,
     next_read: ReadId,
-    /// A snapshot that was taken, for the log to be replaced later; and one for which it is time.
+    /// The snapshot that will replace the log later, and the one that replaces it in this step.
     taken: Option<Snapshot>,
     due: Option<Snapshot>,
     snapshots: (Index, Index),
@@ -68,7 +70,7 @@ pub struct Replica {
 }
 
 impl Replica {
-    /// A replica whose state machine begins from the node's snapshot.
+    /// Creates a replica and restores its state machine from the node's snapshot.
     pub fn new(node: Node) -> Result<Self, BadSnapshot> {
         let machine = node.snapshot().map_or(Ok(Machine::default()), restore)?;
         Ok(Self {
@@ -95,35 +97,35 @@ impl Replica {
         &self.machine
     }
 
-    /// A client waits so many ticks for an answer.
+    /// Sets the number of ticks after which a pending request fails.
     pub fn set_client_timeout(&mut self, ticks: u64) {
         self.client_timeout = ticks;
     }
 
-    /// A snapshot is taken at each multiple of `every` entries, and replaces the log `lag` entries later, which are fewer.
-    /// The same on all nodes, or their logs begin at different places.
+    /// Takes a snapshot at every multiple of `every`, and compacts the log `lag` entries later.
+    /// `lag` must be less than `every`. Nodes with different settings compact at different indexes.
     pub fn set_snapshots(&mut self, every: Index, lag: Index) {
         assert!((1..every).contains(&lag), "a snapshot replaces the log before the next is taken");
         self.snapshots = (every, lag);
     }
 
-    /// Whether each small thing is told, or changes of state alone.
+    /// Chooses between detailed events (true) and state changes only (false).
     pub fn watch(&mut self, watched: bool) {
         self.watched = watched;
         self.node.watch(watched);
     }
 
-    /// How many clients' requests wait.
+    /// Returns the number of pending client requests.
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
-    /// Takes in a message from `from`.
+    /// Handles a message from the node `from`.
     pub fn step(&mut self, from: &str, message: Message) -> Effects {
         let (leader, mut effects) = (self.current_leader(), Effects::default());
         match message {
             Message::Rpc(rpc) => effects = self.node.step(from, rpc),
-            Message::Forward(requests) => self.lead(from, requests, &mut effects),
+            Message::Forward(requests) => self.handle_as_leader(from, requests, &mut effects),
             Message::ForwardReply(replies) => {
                 replies
                     .into_iter()
@@ -133,22 +135,22 @@ impl Replica {
         self.finish(leader, effects)
     }
 
-    /// Lets one tick of time pass.
+    /// Advances time by one tick.
     pub fn tick(&mut self) -> Effects {
         let leader = self.current_leader();
         self.now += 1;
         let mut effects = self.node.tick();
-        self.give_up(&mut effects);
+        self.expire_requests(&mut effects);
         self.retry(&mut effects);
         self.finish(leader, effects)
     }
 
-    /// Takes in what clients of this node want. Each is answered once, in [`Effects::answer`].
+    /// Accepts requests from this node's clients. Each gets one reply in [`Effects::answer`].
     pub fn ask(&mut self, requests: Vec<ClientRequest>) -> Effects {
         let (leader, mut effects) = (self.current_leader(), Effects::default());
         let ids = requests.iter().map(|request| request.id).collect();
         for request in requests {
-            self.tell_asked(&request, &mut effects);
+            self.emit_asked(&request, &mut effects);
             self.waiting
                 .insert(request.id, Waiting { request, since: self.now, sent: self.now, to: None });
         }
@@ -156,7 +158,7 @@ impl Replica {
         self.finish(leader, effects)
     }
 
-    /// A client is gone: nobody waits for its answers.
+    /// Drops the pending requests of a client that has disconnected.
     pub fn forget(&mut self, client: super::message::ClientId) {
         let serial = |serial| RequestId { client, serial };
         let gone: Vec<RequestId> =
@@ -168,7 +170,7 @@ impl Replica {
         Some((self.node.leader()?.clone(), self.node.term()))
     }
 
-    /// Carries out what concerns the state machine, and, under a new leader, sends again what waits.
+    /// Updates the state machine, and resends all pending requests if the leader has changed.
     fn finish(&mut self, before: Option<(NodeName, Term)>, mut effects: Effects) -> Effects {
         self.carry_out(&mut effects);
         if self.current_leader() != before {
@@ -182,7 +184,7 @@ impl Replica {
         effects
     }
 
-    /// Gets requests of own clients to the leader. Without one they wait for it.
+    /// Passes local clients' requests to the leader. If no leader is known, they stay pending.
     fn dispatch(&mut self, ids: Vec<RequestId>, effects: &mut Effects) {
         let Some((leader, term)) = self.current_leader().filter(|_| !ids.is_empty()) else {
             return;
@@ -195,20 +197,27 @@ impl Replica {
             }
         }
         if leader == *self.node.name() {
-            self.lead(&leader, requests, effects);
+            self.handle_as_leader(&leader, requests, effects);
         } else {
             let message =
                 |requests| Outgoing { to: leader.clone(), message: Message::Forward(requests) };
-            // If one request of a client were lost, its later ones must not come first.
+            // Keep a client's requests in one message, so that a lost message cannot let a later
+            // request overtake an earlier one.
             let same_client = |a: &ClientRequest, b: &ClientRequest| a.id.client == b.id.client;
             let size = |request: &ClientRequest| 48 + request.command.size();
-            effects.send.extend(portions(requests, size, same_client).into_iter().map(message));
+            effects.send.extend(chunks(requests, size, same_client).into_iter().map(message));
         }
     }
 
-    /// As the leader: takes requests of clients of node `from` (which may be this one) into the log, or reads. A node that
-    /// does not lead drops them: who sent them will hear of the new leader and send them there.
-    fn lead(&mut self, from: &str, requests: Vec<ClientRequest>, effects: &mut Effects) {
+    /// On the leader, appends the writes and starts the reads that came from node `from`, which may
+    /// be this node. Any other node drops them: the sender resends them when it learns of the new
+    /// leader.
+    fn handle_as_leader(
+        &mut self,
+        from: &str,
+        requests: Vec<ClientRequest>,
+        effects: &mut Effects,
+    ) {
         if self.node.role() != Role::Leader {
             return;
         }
@@ -218,9 +227,9 @@ impl Replica {
                 Command::Write(command) => {
                     writes.extend(self.admit(from, Request { id, settled, command }, effects))
                 }
-                Command::Get(key) => {
+                read => {
                     self.next_read += 1;
-                    self.reads.insert(self.next_read, (from.into(), id, key));
+                    self.reads.insert(self.next_read, (from.into(), id, read));
                     reads.push(self.next_read);
                 }
             }
@@ -235,8 +244,8 @@ impl Replica {
         }
     }
 
-    /// What becomes of a write at the leader: an entry; the known reply, if it was applied before; nothing, if it is
-    /// already in this leader's log.
+    /// Returns the payload to append for a write. Returns `None` if the write is already in this
+    /// leader's log, or if it was already applied, in which case the stored reply is sent.
     fn admit(&mut self, from: &str, request: Request, effects: &mut Effects) -> Option<Payload> {
         if let Some(reply) = self.machine.reply_of(request.id).cloned() {
             self.deliver(from, vec![(request.id, reply)], effects);
@@ -247,17 +256,17 @@ impl Replica {
     }
 
     fn add(&mut self, more: Result<Effects, NotLeader>, effects: &mut Effects) {
-        let mut more = more.expect("only a leader takes requests in");
+        let mut more = more.expect("only a leader accepts requests");
         self.carry_out(&mut more);
         effects.merge(more);
     }
 
-    /// Applies committed entries and answers what that brings: this replica's own clients, and those of other nodes.
+    /// Applies committed entries, runs confirmed reads, and replies to local and remote clients.
     fn carry_out(&mut self, effects: &mut Effects) {
         if let Some(snapshot) = &effects.persist.snapshot
             && snapshot.index > self.machine.applied()
         {
-            self.machine = restore(snapshot).expect("a leader's snapshot is one of this program's");
+            self.machine = restore(snapshot).expect("the leader sends a valid snapshot");
         }
         let mut remote: BTreeMap<NodeName, Vec<(RequestId, Reply)>> = BTreeMap::new();
         for entry in std::mem::take(&mut effects.apply) {
@@ -271,8 +280,8 @@ impl Replica {
             }
         }
         for read in std::mem::take(&mut effects.readable) {
-            let Some((origin, id, key)) = self.reads.remove(&read) else { continue };
-            let reply = self.machine.get(&key);
+            let Some((origin, id, command)) = self.reads.remove(&read) else { continue };
+            let reply = self.machine.read(&command);
             if origin == *self.node.name() {
                 self.answer(id, Ok(reply), effects);
             } else {
@@ -303,7 +312,7 @@ impl Replica {
         }
     }
 
-    /// Brings answers to where the clients are.
+    /// Sends replies to the node `origin`, which the clients are connected to.
     fn deliver(&mut self, origin: &str, replies: Vec<(RequestId, Reply)>, effects: &mut Effects) {
         if origin == self.node.name() {
             replies.into_iter().for_each(|(id, reply)| self.answer(id, Ok(reply), effects));
@@ -314,15 +323,15 @@ impl Replica {
                 _ => (
                     id,
                     Reply::Error(format!(
-                        "ERR the answer is too large to be forwarded; ask {name} itself"
+                        "ERR the reply is too large to forward; connect to {name} directly"
                     )),
                 ),
             };
             let replies = replies.into_iter().map(fitting).collect();
-            for portion in portions(replies, |(_, reply)| reply.size(), |_, _| false) {
+            for chunk in chunks(replies, |(_, reply)| reply.size(), |_, _| false) {
                 effects
                     .send
-                    .push(Outgoing { to: origin.into(), message: Message::ForwardReply(portion) });
+                    .push(Outgoing { to: origin.into(), message: Message::ForwardReply(chunk) });
             }
         }
     }
@@ -338,8 +347,8 @@ impl Replica {
         effects.answer.push((id, outcome));
     }
 
-    /// Those who waited too long are told so.
-    fn give_up(&mut self, effects: &mut Effects) {
+    /// Fails the requests that have reached the client timeout.
+    fn expire_requests(&mut self, effects: &mut Effects) {
         let late = |(id, w): (&RequestId, &Waiting)| {
             (self.now - w.since >= self.client_timeout).then_some(*id)
         };
@@ -349,13 +358,13 @@ impl Replica {
             let why = match (&waiting.to, &waiting.request.command) {
                 (None, _) => Unanswered::NoLeader,
                 (Some((to, _)), Command::Write(_)) => Unanswered::Unconfirmed(to.clone()),
-                (Some((to, _)), Command::Get(_)) => Unanswered::Silent(to.clone()),
+                (Some((to, _)), _) => Unanswered::Silent(to.clone()),
             };
             self.answer(id, Err(why), effects);
         }
     }
 
-    /// What another node leads is sent to it again when it has been silent for long: a message may have been lost.
+    /// Resends forwarded requests that are still unanswered, because a message may have been lost.
     fn retry(&mut self, effects: &mut Effects) {
         if self.node.role() == Role::Leader {
             return;
@@ -365,7 +374,7 @@ impl Replica {
         self.dispatch(ids, effects);
     }
 
-    fn tell_asked(&self, request: &ClientRequest, effects: &mut Effects) {
+    fn emit_asked(&self, request: &ClientRequest, effects: &mut Effects) {
         if self.watched {
             let forwarded_to =
                 self.node.leader().filter(|leader| *leader != self.node.name()).cloned();
@@ -375,16 +384,16 @@ impl Replica {
     }
 }
 
-/// Cuts what is to be sent into messages of bounded size, but not between items that belong together.
-fn portions<T>(
+/// Splits items into messages of bounded size. Items that belong `together` are never split.
+fn chunks<T>(
     items: Vec<T>,
     size: impl Fn(&T) -> usize,
     together: impl Fn(&T, &T) -> bool,
 ) -> Vec<Vec<T>> {
-    let (mut portions, mut bytes): (Vec<Vec<T>>, usize) = (Vec::new(), 0);
+    let (mut chunks, mut bytes): (Vec<Vec<T>>, usize) = (Vec::new(), 0);
     for item in items {
         bytes += size(&item);
-        match portions.last_mut() {
+        match chunks.last_mut() {
             Some(last)
                 if bytes <= MESSAGE_BYTES
                     || last.last().is_some_and(|before| together(before, &item)) =>
@@ -393,21 +402,25 @@ fn portions<T>(
             }
             _ => {
                 bytes = size(&item);
-                portions.push(vec![item]);
+                chunks.push(vec![item]);
             }
         }
     }
-    portions
+    chunks
 }
 
 /// A snapshot that cannot be read.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "the snapshot at index {index} cannot be read: {reason}; was it written by another version?"
-)]
 pub struct BadSnapshot {
     index: Index,
     reason: postcard::Error,
+}
+
+impl std::fmt::Display for BadSnapshot {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let message = crate::i18n::Message::new("raft-bad-snapshot");
+        message.with("index", self.index).with("why", &self.reason).fmt(f)
+    }
 }
 
 fn restore(snapshot: &Snapshot) -> Result<Machine, BadSnapshot> {

@@ -1,4 +1,4 @@
-//! What survives a crash, in memory.
+//! In-memory stable storage, which survives a simulated crash.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// Writes as a driver has to.
+    /// Applies a change in the same way as the real storage.
     pub fn write(&mut self, persist: Persist) {
         self.hard_state = persist.hard_state.unwrap_or(std::mem::take(&mut self.hard_state));
         if let Some(snapshot) = persist.snapshot {

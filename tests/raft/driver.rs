@@ -1,4 +1,4 @@
-//! The driver's loop alone: in which order it writes and sends.
+//! Tests the order in which the driver's loop writes and sends.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -18,11 +18,11 @@ use terrarium::world::Reporter;
 use terrarium::world::reporter::Question;
 use terrarium::world::wire::{Ask, Envelope};
 
-/// Notes what the driver does.
+/// Records the driver's I/O.
 #[derive(Clone, Default)]
-struct Notes(Rc<RefCell<Vec<String>>>);
+struct Recorder(Rc<RefCell<Vec<String>>>);
 
-impl Io for Notes {
+impl Io for Recorder {
     async fn save(&mut self, persist: Persist) -> Result<(), Error> {
         let state = persist.hard_state.unwrap_or_default();
         self.0.borrow_mut().push(format!(
@@ -33,17 +33,17 @@ impl Io for Notes {
         Ok(())
     }
 
-    fn send(&mut self, envelope: Envelope, told: bool) {
+    fn send(&mut self, envelope: Envelope, report: bool) {
         self.0.borrow_mut().push(format!(
             "answers {}{}",
             envelope.to,
-            if told { ", told" } else { "" }
+            if report { ", reported" } else { "" }
         ));
     }
 }
 
-/// Another node says something to n1.
-fn says(name: &str, rpc: Rpc) -> Input {
+/// Returns a message from another node to n1.
+fn message_from(name: &str, rpc: Rpc) -> Input {
     let message = Message::Rpc(rpc);
     let (id, from, to) = (format!("{name}#1"), name.into(), "n1".into());
     let (kind, note, body) = (message.kind().into(), String::new(), Default::default());
@@ -52,30 +52,31 @@ fn says(name: &str, rpc: Rpc) -> Input {
 
 /// A candidate asks n1 for its vote.
 fn candidate(name: &str, term: u64) -> Input {
-    says(name, Rpc::RequestVote { term, last_log_index: 0, last_log_term: 0 })
+    message_from(name, Rpc::RequestVote { term, last_log_index: 0, last_log_term: 0 })
 }
 
-/// Somebody watches from now on.
+/// Returns the request that turns on detail mode.
 fn watch() -> Input {
     Input::Question(Question::new(Ask::Detail(true), 0, sync_channel(1).0))
 }
 
-/// What n1 does in one turn, at full speed.
+/// Runs one turn of n1 at full speed and returns its I/O.
 fn turn(inputs: Vec<Input>) -> Vec<String> {
     let config = Config { name: "n1".into(), peers: vec!["n2".into(), "n3".into()], seed: 0 };
     let node = Node::new(config, HardState::default(), None, Log::default());
-    let (replica, notes) = (Replica::new(node).expect("no snapshot"), Notes::default());
+    let (replica, recorder) = (Replica::new(node).expect("no snapshot"), Recorder::default());
     let telemetry = Telemetry::new("n1", Reporter::silent("n1"));
-    let mut driver = Driver::new(replica, notes.clone(), telemetry, Clock::new(1.0, false));
+    let mut driver = Driver::new(replica, recorder.clone(), telemetry, Clock::new(1.0, false));
     driver
         .turn(0, inputs.into_iter())
         .now_or_never()
         .expect("nothing waits")
         .expect("the disk works");
-    notes.0.take()
+    recorder.0.take()
 }
 
-/// "Updated on stable storage before responding to RPCs" (Figure 2): one write for all votes of a turn, and the last one counts.
+/// "Updated on stable storage before responding to RPCs" (Figure 2). All votes of a turn share one
+/// write, which stores the last vote.
 #[test]
 fn votes_are_saved_before_they_are_given() {
     assert_eq!(
@@ -84,19 +85,19 @@ fn votes_are_saved_before_they_are_given() {
     );
 }
 
-/// Whoever begins to watch in the middle of a turn changes nothing about the order.
+/// Turning on detail mode in the middle of a turn does not reorder the effects.
 #[test]
 fn a_watcher_does_not_change_the_order() {
     let done = turn(vec![candidate("n2", 5), watch(), candidate("n3", 6)]);
-    assert_eq!(done, ["saves 5 n2", "answers n2", "saves 6 n3", "answers n3, told"]);
+    assert_eq!(done, ["saves 5 n2", "answers n2", "saves 6 n3", "answers n3, reported"]);
 }
 
-/// Heartbeats come twenty times a second: who watches hears of the first, and of the next that brings something new.
+/// There are twenty heartbeats a second. Only the first, and any that differs, is reported.
 #[test]
-fn a_heartbeat_is_told_once() {
+fn an_unchanged_heartbeat_is_reported_once() {
     let beat = |round, leader_commit, entries| {
         let (term, prev_log_index, prev_log_term) = (1, 0, 0);
-        says(
+        message_from(
             "n2",
             Rpc::AppendEntries {
                 term,
@@ -111,5 +112,5 @@ fn a_heartbeat_is_told_once() {
     let entry = Entry { index: 1, term: 1, payload: Payload::Noop };
     let done = turn(vec![watch(), beat(1, 0, vec![]), beat(2, 0, vec![]), beat(3, 0, vec![entry])]);
     let answers: Vec<_> = done.iter().filter(|did| did.starts_with("answers")).collect();
-    assert_eq!(answers, ["answers n2, told", "answers n2", "answers n2, told"]);
+    assert_eq!(answers, ["answers n2, reported", "answers n2", "answers n2, reported"]);
 }

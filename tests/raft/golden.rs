@@ -1,20 +1,23 @@
-//! Golden scripts: a scene of the paper each, to be read like a protocol diagram. `tests/raft/golden/*.txt`.
+//! Golden scripts (`tests/raft/golden/*.txt`). Each plays one scenario from the paper.
 //!
-//! A script says what happens to whom; behind `---` stands all that comes of it, in the order of the effects: what a
-//! leader sends at once, what is persisted, what is sent after that, what clients hear. The verbs:
+//! A script lists commands, and their expected output follows `---`. The output is in the order of
+//! the effects: the leader's early messages, persisted state, other messages, client replies.
 //!
-//! * `nodes n1 n2 n3`: a new cluster of nodes that never ran; `has n1 term=2 [vote=n2] log=1.1.2`: a node that starts with that
-//!   on its disk (the terms of its entries, as in Figure 7);
-//! * `timeout n1`: ticks until its election timer ends, or a leader's next heartbeat is due; `tick n1 [N]`: N ticks;
-//! * `deliver [n1-n2 …] [KIND]`: what is on its way now arrives, in order; `drop …`: is lost; `dup …`: arrives, and will again;
-//!   `settle`: deliver until nothing is on its way;
-//! * `ask n1 SET x 5`: a client; `n1/b` is another client of n1; `again n2 n1 SERIAL SET x 5`: n2's client's request is forwarded to
-//!   n1 once more;
-//! * `matched n3 n1 2`: n3's reply that its log agrees with n1's up to 2 is on its way;
-//! * `crash n1`, `restart n1`; `cut n1-n2`, `heal`; `snapshots EVERY LAG`;
-//! * `state`, `logs`, `flying`: what there is.
+//! * `nodes n1 n2 n3`: creates a cluster with empty disks.
+//! * `has n1 term=2 [vote=n2] log=1.1.2`: starts a node with this state on disk. `log` lists the
+//!   terms of the entries, as in Figure 7.
+//! * `timeout n1`: ticks until the election timeout, or until a leader's next heartbeat.
+//! * `tick n1 [N]`: advances the node by N ticks.
+//! * `deliver [n1-n2 …] [KIND]`: delivers the messages in flight, in order. `drop` discards them,
+//!   and `dup` delivers them and keeps a copy in flight.
+//! * `settle`: delivers until no message is in flight.
+//! * `ask n1 SET x 5`: sends a client request. `n1/b` is a second client of n1.
+//! * `again n2 n1 SERIAL SET x 5`: forwards a request of n2's client to n1 a second time.
+//! * `matched n3 n1 2`: puts in flight n3's reply that its log matches n1's up to index 2.
+//! * `crash n1`, `restart n1`, `cut n1-n2`, `heal`, `snapshots EVERY LAG`.
+//! * `state`, `logs`, `flying`: print the nodes, their logs, and the messages in flight.
 //!
-//! A verb in parentheses shows nothing of what comes of it. `UPDATE_GOLDENFILES=1 cargo test` writes what is.
+//! A command in parentheses prints nothing. `UPDATE_GOLDENFILES=1 cargo test` rewrites the output.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
@@ -98,7 +101,7 @@ impl Scene {
         names.iter().for_each(|name| self.start(name));
     }
 
-    /// A node with a past. Entries of a past term are `SET x <index>`.
+    /// Starts a node with existing state. Its entries are `SET x <index>`.
     fn has(&mut self, name: &str, command: &Command) -> Fallible<()> {
         let disk = self.disks.get_mut(name).ok_or("name it with `nodes` first")?;
         let value = |wanted: &str| {
@@ -182,7 +185,7 @@ impl Scene {
         Ok(())
     }
 
-    /// `matched FROM TO INDEX`: FROM tells TO, in TO's term, that their logs agree up to there.
+    /// `matched FROM TO INDEX`: FROM replies to TO, in TO's term, that the logs match up to INDEX.
     fn matched(&mut self, words: &[&str]) -> Fallible<()> {
         let [from, to, index] = words else { return Err("matched FROM TO INDEX".into()) };
         let term = self.replica(to)?.node().term();
@@ -192,7 +195,7 @@ impl Scene {
         Ok(())
     }
 
-    /// Delivers, drops or doubles what is on its way on these links, of this kind.
+    /// Delivers, drops or duplicates the messages in flight that match the links and kind.
     fn transport(&mut self, verb: &str, words: &[&str]) -> Fallible<()> {
         let links: Vec<_> = words.iter().filter_map(|word| arrow(word)).collect();
         let kinds: Vec<&str> = words.iter().filter(|word| !word.contains('-')).copied().collect();
@@ -241,7 +244,7 @@ impl Scene {
         Err("it does not settle".into())
     }
 
-    /// The effects, in their order.
+    /// Prints the effects in their order.
     fn carry_out(&mut self, name: &str, effects: Effects) {
         self.post(name, effects.replicate);
         self.tell_persist(&effects.persist, name);
@@ -345,7 +348,7 @@ fn role(role: Role) -> &'static str {
     }
 }
 
-/// An event in a line. What the effects show anyway is left out.
+/// Formats an event. Events that the printed effects already show are omitted.
 fn tell(event: &RaftEvent) -> Option<String> {
     Some(match event {
         RaftEvent::State { term, role: r, leader, why, .. } => {
@@ -369,7 +372,7 @@ fn tell(event: &RaftEvent) -> Option<String> {
     })
 }
 
-/// Runs one script; compares what came of it with what is written there.
+/// Runs one script and compares its output with the expected output.
 fn scene(name: &str) {
     let path = format!("{}/tests/raft/golden/{name}.txt", env!("CARGO_MANIFEST_DIR"));
     goldenscript::run(&mut Scene::default(), path).expect("the script can be run");
@@ -382,22 +385,22 @@ macro_rules! scenes {
 scenes! {
     /// §5.2: a follower that hears nothing becomes candidate, and wins with a majority.
     election
-    /// §5.2: the three ends of a candidacy; votes are given once a term, and remembered over a crash.
+    /// §5.2: the three outcomes of an election. A node votes once per term, even across a crash.
     candidacy
     /// §5.4.1: a candidate whose log is behind gets no vote.
     up_to_date
     /// §5.3: entries go to followers, are committed by a majority, applied, and answered.
     replication
-    /// §5.3: what is lost, late or doubled changes nothing in the end.
+    /// §5.3: lost, late and duplicated messages do not change the result.
     rough_links
     /// Figure 7: a new leader brings any log in line with its own.
     figure_7
     /// Figure 8 and §5.4.2: counting replicas does not commit an entry of an earlier term.
     figure_8
-    /// §8: reads see every write before them, or are not answered.
+    /// §8: a read sees every earlier write, or is not answered.
     read_index
-    /// §8: followers forward; a request is applied once, however often it comes.
+    /// §8: followers forward requests, and a duplicate request is applied only once.
     forwarding
-    /// §7: a snapshot in place of the log, and of what a follower lacks.
+    /// §7: a snapshot replaces the log, and brings a follower up to date.
     snapshots
 }

@@ -1,11 +1,12 @@
-//! Is a history of one key linearizable, i.e. is there an order in which each operation takes effect between its call and
-//! its return, so that a single copy would have given the same replies (Herlihy and Wing 1990)?
+//! Checks that the history of one key is linearizable (Herlihy and Wing 1990): there is an order in
+//! which each operation takes effect between its call and its return, and in which a single copy
+//! would give the same replies.
 //!
-//! In general that is a search. Here the key is a string to which clients append letters, each letter once, so the value at
-//! the end *is* the order of all writes, and each reply tells its own place in it. What is left to check is that no
-//! operation has a place before one that had returned when it was called.
+//! In general this needs a search. Here clients append unique letters to a string, so the final
+//! value *is* the order of all writes, and each reply shows its position in that order. It remains
+//! to check that no operation is ordered before one that had returned when it was called.
 
-/// What was done to the key.
+/// An operation on the key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Op {
     /// Replies with the value.
@@ -14,14 +15,15 @@ pub enum Op {
     Append(char),
 }
 
-/// What came back.
+/// The reply to an operation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Got {
     Value(String),
     Length(usize),
 }
 
-/// One operation: when it was called, and when it returned what. Without a return it may have happened or not.
+/// One operation, with its call time and its return. If it never returned, it may or may not have
+/// taken effect.
 #[derive(Debug, Clone)]
 pub struct Call {
     pub op: Op,
@@ -29,7 +31,7 @@ pub struct Call {
     pub returned: Option<(u64, Got)>,
 }
 
-/// Checks the history of a key whose value is `last` now. Says what is wrong.
+/// Checks the history of a key whose final value is `last`. Returns the first violation.
 pub fn check(history: &[Call], last: &str) -> Result<(), String> {
     let letters: Vec<char> = last.chars().collect();
     if let Some(twice) = letters.iter().find(|a| letters.iter().filter(|b| a == b).count() > 1) {
@@ -53,8 +55,8 @@ pub fn check(history: &[Call], last: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// The place of a call in the order of effects: after so many appends, reads behind the append that they see. `None` for a
-/// call that never returned and had no effect.
+/// Returns a call's position in the linearization: the number of appends up to it, with a read
+/// ordered after the append that it saw. Returns `None` if it never returned and had no effect.
 fn place(call: &Call, letters: &[char]) -> Result<Option<(usize, bool)>, String> {
     match (&call.op, &call.returned) {
         (Op::Get, None) => Ok(None),
@@ -90,7 +92,7 @@ mod tests {
         call(Op::Get, at, Some((at + 1, Got::Value(text.into()))))
     }
 
-    /// A read that began after a write returned must see it; and a write lost, or applied twice, shows.
+    /// The checker detects a stale read, a lost write and a write that was applied twice.
     #[test]
     fn stale_reads_and_lost_and_doubled_writes_are_found() {
         let write = call(Op::Append('a'), 1, Some((2, Got::Length(1))));
@@ -100,7 +102,7 @@ mod tests {
         assert!(check(&[write], "aa").is_err(), "doubled");
     }
 
-    /// A write without an answer may have happened before, after, or never; but not come and go.
+    /// An unanswered write may take effect at any time or never, but must not disappear once seen.
     #[test]
     fn a_write_without_an_answer_may_be_seen_or_not() {
         let lost = call(Op::Append('a'), 1, None);

@@ -1,9 +1,10 @@
-//! A model check: *every* order of events in a small cluster, by the same code that runs in the processes.
+//! A model check that explores *every* order of events in a small cluster, using the real core.
 //!
-//! Three nodes. Any message on its way may arrive next, or never; any timer may end at any time; a node may crash after any
-//! step and come back with what it persisted, or put a snapshot in place of its log. How often timers end, clients ask and
-//! nodes crash is bounded, or there would be no end of it. In every state that can be reached, Figure 3 must hold, and a
-//! read that is answered must see all that was committed when it was asked.
+//! There are three nodes. Any message in flight may arrive next or never, and any timer may fire at
+//! any time. After any step, a node may compact its log, or crash and restart from its persisted
+//! state. The numbers of timeouts, requests and crashes are bounded to keep the state space finite.
+//! In every reachable state, the properties of Figure 3 must hold, and an answered read must see
+//! everything that was committed when it started.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +19,7 @@ use terrarium::raft::{Index, Role, Term};
 
 const NAMES: [&str; 3] = ["n1", "n2", "n3"];
 
-/// What may still happen.
+/// The remaining budget for each kind of event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 struct Budget {
     elections: u8,
@@ -32,7 +33,7 @@ struct Budget {
 const NOTHING: Budget =
     Budget { elections: 0, heartbeats: 0, writes: 0, reads: 0, crashes: 0, snapshots: 0 };
 
-/// What a node would find on its disk.
+/// A node's persisted state.
 type Disk = (HardState, Option<Snapshot>, Vec<Entry>);
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -41,13 +42,13 @@ struct Cluster {
     disks: Vec<Disk>,
     flying: BTreeSet<(usize, usize, Rpc)>,
     budget: Budget,
-    /// Who led in which term, with the log that it began with.
+    /// The leader of each term, with its log at the time of its election.
     leaders: BTreeMap<Term, (usize, Vec<(Index, Term)>)>,
-    /// What was ever committed, and whether two nodes ever disagreed about it.
+    /// All entries that were ever committed, and whether two nodes ever disagreed about one.
     committed: BTreeMap<Index, Term>,
     disagreed: bool,
     two_leaders: bool,
-    /// For each read, by its name: how much was committed when it was asked.
+    /// The number of committed entries at the start of each read, by read id.
     reads: Vec<Index>,
     answered: bool,
     stale: bool,
@@ -90,7 +91,7 @@ impl Cluster {
         }
     }
 
-    /// n1 leads term 1, and all know that its first entry is committed.
+    /// Makes n1 the leader of term 1, with its first entry committed on all nodes.
     fn led(budget: Budget) -> Self {
         let mut cluster = Self::new(budget);
         for _ in 0..2 {
@@ -175,8 +176,8 @@ impl Cluster {
         }
     }
 
-    /// "If two logs contain an entry with the same index and term, then the logs are identical in all entries up through the
-    /// given index."
+    /// "If two logs contain an entry with the same index and term, then the logs are identical in
+    /// all entries up through the given index."
     fn logs_match(&self) -> bool {
         let match_ = |a: &Log, b: &Log| {
             let common = |index: &Index| {
@@ -190,8 +191,9 @@ impl Cluster {
         pairs.iter().all(|&(a, b)| match_(self.nodes[a].log(), self.nodes[b].log()))
     }
 
-    /// "If a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all
-    /// higher-numbered terms": leaders of terms above that of the entry that committed it.
+    /// "If a log entry is committed in a given term, then that entry will be present in the logs of
+    /// the leaders for all higher-numbered terms": leaders of terms above that of the entry that
+    /// committed it.
     fn leaders_are_complete(&self) -> bool {
         let Some(newest) = self.committed.values().max() else { return true };
         let later = self.leaders.range(newest + 1..);
@@ -203,7 +205,7 @@ impl Cluster {
     }
 }
 
-/// A beginning, and what it is about.
+/// An initial state, and the situation that the check must reach from it.
 struct Checked(Cluster, fn(&Cluster) -> bool);
 
 impl Model for Checked {
@@ -222,7 +224,7 @@ impl Model for Checked {
         for (i, node) in cluster.nodes.iter().enumerate() {
             let leads = node.role() == Role::Leader;
             let left = if leads { cluster.budget.heartbeats } else { cluster.budget.elections };
-            // Until something happens, all nodes are the same: let n1 be the first.
+            // The nodes are symmetric at first, so it is enough to let n1 act first.
             let same = !fresh || i == 0;
             actions.extend((left > 0 && same).then_some(Action::Timeout(i)));
             actions.extend((leads && cluster.budget.writes > 0).then_some(Action::Write(i)));
@@ -289,7 +291,7 @@ impl Model for Checked {
     }
 }
 
-/// Checks all that can come of a beginning, and that what it is about is among it.
+/// Checks every state reachable from the initial one, and that the target situation is among them.
 fn check(beginning: Cluster, about: fn(&Cluster) -> bool) {
     let budget = beginning.budget;
     let checker = Checked(beginning, about).checker().threads(2).spawn_bfs().join();
@@ -301,7 +303,7 @@ fn check(beginning: Cluster, about: fn(&Cluster) -> bool) {
     checker.assert_properties();
 }
 
-/// Two elections against each other, a write.
+/// Two competing elections and a write.
 #[test]
 fn every_order_of_two_elections_and_a_write() {
     check(Cluster::new(Budget { elections: 2, writes: 1, ..NOTHING }), |c| c.leaders.len() > 1);
@@ -321,7 +323,7 @@ fn every_order_of_a_read_and_an_election() {
     });
 }
 
-/// What is lost is sent again, with a snapshot in place of the log.
+/// A lost message is resent after the log has been compacted.
 #[test]
 fn every_order_of_a_write_a_snapshot_and_a_retry() {
     let budget = Budget { writes: 1, heartbeats: 1, snapshots: 1, ..NOTHING };

@@ -1,10 +1,12 @@
-//! A cluster in one thread, driven by a seed. Each node is the driver's own loop, between a disk and a network that are made up
-//! here: messages are lost, doubled, overtaken, and some are terms late; links are cut; nodes crash before and after any
-//! write to their disk and lose what was not written; watchers come and go in the middle of a turn. After every turn the
-//! paper's properties (Figure 3) are checked; at the end, that the clients saw one copy of the data, and that all nodes
-//! agree once it is calm.
+//! A deterministic single-threaded cluster. Each node runs the real driver loop on a simulated disk
+//! and network. Messages are lost, duplicated, reordered, or delayed by several terms. Links are
+//! cut. Nodes crash before or after any disk write and lose their volatile state. Detail mode is
+//! toggled in the middle of a turn.
 //!
-//! `STORMS=5000 cargo test --test raft simulator` takes so many seeds of each weather instead of a few.
+//! The properties of Figure 3 are checked after every turn. At the end, the clients' history must
+//! be linearizable, and all nodes must converge once the faults stop.
+//!
+//! `STORMS=5000 cargo test --test raft simulator` runs 5,000 seeds for each fault profile.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,12 +34,12 @@ use tokio::sync::oneshot;
 use super::disk::Disk;
 use super::linearizable::{Call, Got, Op, check};
 
-/// A machine: its disk outlives a process.
+/// A simulated machine. Its disk survives a crash of the node.
 #[derive(Clone, Default)]
 struct Machine {
     disk: Rc<RefCell<Disk>>,
     sent: Rc<RefCell<Vec<Envelope>>>,
-    /// The process dies at its next write: before it, or right after.
+    /// If set, the node crashes at its next write, either just before or just after it.
     dies: Rc<Cell<Option<Death>>>,
 }
 
@@ -61,7 +63,7 @@ impl Io for Machine {
     }
 }
 
-/// A client: its node, its session, what it waits for.
+/// A client, with its node, its session and its pending request.
 struct Client {
     node: usize,
     session: ClientId,
@@ -70,14 +72,14 @@ struct Client {
 }
 
 struct Waiting {
-    /// The key and the place in its history.
+    /// The key, and the request's position in that key's history.
     call: (usize, usize),
     answer: oneshot::Receiver<Vec<Outcome>>,
 }
 
-/// How rough it is, in percent, per turn or message.
+/// A fault profile: probabilities in percent, per turn or per message.
 #[derive(Clone, Copy)]
-struct Weather {
+struct Faults {
     lost: u64,
     doubled: u64,
     crash: u64,
@@ -85,20 +87,20 @@ struct Weather {
 }
 
 struct Cluster {
-    chance: Chance,
-    weather: Weather,
+    rng: Chance,
+    faults: Faults,
     now: u64,
     names: Vec<String>,
     machines: Vec<Machine>,
     nodes: Vec<Option<Driver<Machine>>>,
     cut: BTreeSet<(usize, usize)>,
-    /// What is on its way, and when it arrives.
+    /// The messages in flight, with their arrival times.
     flying: Vec<(u64, Envelope)>,
     clients: Vec<Client>,
     histories: Vec<Vec<Call>>,
     letters: std::ops::RangeFrom<u32>,
     snapshot_every: Index,
-    // What must hold (Figure 3).
+    // History for checking the properties of Figure 3.
     leaders: BTreeMap<Term, String>,
     entries: BTreeMap<(Index, Term), (Entry, Term)>,
     committed: BTreeMap<Index, Entry>,
@@ -111,12 +113,12 @@ const KEYS: usize = 2;
 const CALLS: usize = 60;
 
 impl Cluster {
-    fn new(size: usize, seed: u64, weather: Weather, snapshot_every: Index) -> Self {
+    fn new(size: usize, seed: u64, faults: Faults, snapshot_every: Index) -> Self {
         let names: Vec<String> = (1..=size).map(|i| format!("n{i}")).collect();
         let client = |i| Client { node: i % size, session: ClientId(0), serial: 0, waiting: None };
         let mut cluster = Self {
-            chance: Chance::new(seed),
-            weather,
+            rng: Chance::new(seed),
+            faults,
             now: 0,
             machines: names.iter().map(|_| Machine::default()).collect(),
             nodes: names.iter().map(|_| None).collect(),
@@ -138,11 +140,11 @@ impl Cluster {
     }
 
     fn percent(&mut self, share: u64) -> bool {
-        self.chance.between(1, 1000) <= share * 10
+        self.rng.between(1, 1000) <= share * 10
     }
 
     fn start(&mut self, i: usize) {
-        let (name, seed) = (self.names[i].clone(), self.chance.draw());
+        let (name, seed) = (self.names[i].clone(), self.rng.draw());
         let peers = self.names.iter().filter(|peer| **peer != name).cloned().collect();
         let mut disk = self.machines[i].disk.borrow_mut();
         disk.lives += 1;
@@ -156,8 +158,9 @@ impl Cluster {
             Some(Driver::new(replica, self.machines[i].clone(), telemetry, Clock::new(1.0, true)));
     }
 
-    /// One tick of time: messages arrive in any order, clients call, watchers come and go, clocks tick (not all of them at the
-    /// same pace). What comes in at a node is one turn of its driver, or a turn each.
+    /// Simulates one tick: messages arrive in any order, clients send requests, detail mode is
+    /// toggled, and the nodes' clocks advance at different rates. A node handles its inputs either
+    /// in one turn or in one turn each.
     fn turn(&mut self) {
         self.now += 1;
         let mut inputs = self.arriving();
@@ -172,7 +175,7 @@ impl Cluster {
             self.run(i, ticks, Vec::new());
             while !inputs.is_empty() {
                 let some = (0..together.min(inputs.len())).map(|_| {
-                    let next = self.chance.between(0, inputs.len() as u64 - 1);
+                    let next = self.rng.between(0, inputs.len() as u64 - 1);
                     inputs.swap_remove(next as usize)
                 });
                 let some = some.collect();
@@ -182,7 +185,7 @@ impl Cluster {
         self.misfortune();
     }
 
-    /// What arrives now, for each node.
+    /// Returns the messages that arrive now, for each node.
     fn arriving(&mut self) -> Vec<Vec<Input>> {
         let mut inputs: Vec<Vec<Input>> = self.names.iter().map(|_| Vec::new()).collect();
         let now = self.now;
@@ -198,10 +201,10 @@ impl Cluster {
         inputs
     }
 
-    /// One turn of a node, which it may not survive.
+    /// Runs one turn of a node, during which it may crash.
     fn run(&mut self, i: usize, ticks: u64, inputs: Vec<Input>) {
         let death = if self.percent(50) { Death::Before } else { Death::After };
-        let dies = self.percent(self.weather.crash).then_some(death);
+        let dies = self.percent(self.faults.crash).then_some(death);
         let Some(driver) = &mut self.nodes[i] else { return };
         let mut newest = 0;
         for input in &inputs {
@@ -231,7 +234,7 @@ impl Cluster {
         }
     }
 
-    /// The process is gone, and with it its clients' sessions: what they waited for may have happened or not.
+    /// Crashes a node. Its clients' sessions end, and their pending requests have unknown outcomes.
     fn crash(&mut self, i: usize) {
         self.nodes[i] = None;
         self.clients.iter_mut().filter(|client| client.node == i).for_each(|client| {
@@ -241,13 +244,13 @@ impl Cluster {
 
     fn post(&mut self, from: usize) {
         for envelope in self.machines[from].sent.take() {
-            let copies = 1 + u64::from(self.percent(self.weather.doubled));
+            let copies = 1 + u64::from(self.percent(self.faults.doubled));
             for _ in 0..copies {
-                if !self.percent(self.weather.lost) {
-                    let late = match self.chance.between(1, 100) {
-                        1 => self.chance.between(60, 600),
-                        2..=10 => self.chance.between(5, 60),
-                        _ => self.chance.between(0, 2),
+                if !self.percent(self.faults.lost) {
+                    let late = match self.rng.between(1, 100) {
+                        1 => self.rng.between(60, 600),
+                        2..=10 => self.rng.between(5, 60),
+                        _ => self.rng.between(0, 2),
                     };
                     self.flying.push((self.now + late, envelope.clone()));
                 }
@@ -261,11 +264,11 @@ impl Cluster {
                 self.start(i);
             }
         }
-        if self.percent(self.weather.cut) {
+        if self.percent(self.faults.cut) {
             self.cut.clear();
             if self.percent(70) {
                 let side: Vec<bool> =
-                    self.names.iter().map(|_| self.chance.between(0, 1) == 1).collect();
+                    self.names.iter().map(|_| self.rng.between(0, 1) == 1).collect();
                 let both = self.percent(70);
                 let apart = |a: usize, b: usize| {
                     if both { side[a] != side[b] } else { side[a] && !side[b] }
@@ -276,11 +279,11 @@ impl Cluster {
         }
     }
 
-    /// A client that waits for nothing may call.
+    /// Lets an idle client send a request, at random.
     fn call(&mut self, c: usize, inputs: &mut [Vec<Input>]) {
         let node = self.clients[c].node;
         let idle = self.clients[c].waiting.is_none() && self.nodes[node].is_some();
-        let key = self.chance.between(0, KEYS as u64 - 1) as usize;
+        let key = self.rng.between(0, KEYS as u64 - 1) as usize;
         if !idle || self.histories[key].len() == CALLS || !self.percent(20) {
             return;
         }
@@ -315,7 +318,7 @@ impl Cluster {
         RequestId { client: client.session, serial: client.serial }
     }
 
-    /// The clients of a node hear what it answered.
+    /// Delivers a node's replies to its clients.
     fn hear(&mut self, node: usize) {
         for client in self.clients.iter_mut().filter(|client| client.node == node) {
             let answered =
@@ -418,9 +421,9 @@ impl Cluster {
         );
     }
 
-    /// The storm is over: all nodes run, all links work. Soon all must agree.
+    /// Stops the faults, restarts all nodes and restores all links. The nodes must then converge.
     fn calm_down(&mut self) {
-        self.weather = FAIR;
+        self.faults = FAIR;
         self.cut.clear();
         for i in 0..self.nodes.len() {
             if self.nodes[i].is_none() {
@@ -434,7 +437,7 @@ impl Cluster {
         }
     }
 
-    /// All clients are served, and all that one leader has is applied everywhere.
+    /// Returns true if no client is waiting and every node has applied the leader's whole log.
     fn is_settled(&self) -> bool {
         let replicas = || self.nodes.iter().flatten().map(Driver::replica);
         let ends: BTreeSet<_> =
@@ -475,9 +478,9 @@ impl Cluster {
     }
 }
 
-/// Runs one storm and checks everything. Gives how many calls were answered, and how many elections there were.
-fn storm(size: usize, seed: u64, weather: Weather, snapshot_every: Index) -> (usize, usize) {
-    let mut cluster = Cluster::new(size, seed, weather, snapshot_every);
+/// Runs and checks one simulation. Returns the numbers of answered requests and of elections.
+fn simulate(size: usize, seed: u64, faults: Faults, snapshot_every: Index) -> (usize, usize) {
+    let mut cluster = Cluster::new(size, seed, faults, snapshot_every);
     for _ in 0..1200 {
         cluster.turn();
     }
@@ -489,12 +492,12 @@ fn storm(size: usize, seed: u64, weather: Weather, snapshot_every: Index) -> (us
     (answered, cluster.leaders.len())
 }
 
-/// Storms of one weather. `first` is the first seed.
-fn storms(size: usize, (first, count): (u64, u64), weather: Weather, snapshot_every: Index) {
+/// Runs simulations with one fault profile, starting at the seed `first`.
+fn simulations(size: usize, (first, count): (u64, u64), faults: Faults, snapshot_every: Index) {
     let asked = std::env::var("STORMS").ok().and_then(|count| count.parse().ok());
     let (mut answered, mut elections) = (0, 0);
     for seed in first..first + asked.unwrap_or(count) {
-        let outcome = std::panic::catch_unwind(|| storm(size, seed, weather, snapshot_every));
+        let outcome = std::panic::catch_unwind(|| simulate(size, seed, faults, snapshot_every));
         let (calls, leaders) =
             outcome.unwrap_or_else(|_| panic!("{size} nodes, seed {seed}: see above"));
         (answered, elections) = (answered + calls, elections + leaders);
@@ -502,33 +505,33 @@ fn storms(size: usize, (first, count): (u64, u64), weather: Weather, snapshot_ev
     assert!(answered > 0 && elections > 0, "something must have happened");
 }
 
-const FAIR: Weather = Weather { lost: 0, doubled: 0, crash: 0, cut: 0 };
-const BAD_LINKS: Weather = Weather { lost: 8, doubled: 8, crash: 0, cut: 2 };
-const STORM: Weather = Weather { lost: 4, doubled: 4, crash: 1, cut: 1 };
+const FAIR: Faults = Faults { lost: 0, doubled: 0, crash: 0, cut: 0 };
+const BAD_LINKS: Faults = Faults { lost: 8, doubled: 8, crash: 0, cut: 2 };
+const STORM: Faults = Faults { lost: 4, doubled: 4, crash: 1, cut: 1 };
 
-/// With nothing but late messages, clients are served and the log does its work.
+/// Messages are only delayed.
 #[test]
-fn fair_weather() {
-    storms(3, (0, 6), FAIR, 1000);
+fn delayed_messages() {
+    simulations(3, (0, 6), FAIR, 1000);
 }
 
-/// Messages are lost and doubled, and links are cut, some in one direction only.
+/// Messages are lost and duplicated, and links are cut, some in one direction only.
 #[test]
 fn bad_links() {
-    storms(3, (100_000, 60), BAD_LINKS, 1000);
-    storms(5, (200_000, 30), BAD_LINKS, 1000);
+    simulations(3, (100_000, 60), BAD_LINKS, 1000);
+    simulations(5, (200_000, 30), BAD_LINKS, 1000);
 }
 
-/// On top of that nodes crash at any write and lose what was not persisted.
+/// In addition, nodes crash at any write and lose their volatile state.
 #[test]
 fn bad_links_and_crashes() {
-    storms(3, (300_000, 60), STORM, 1000);
-    storms(5, (400_000, 40), STORM, 1000);
+    simulations(3, (300_000, 60), STORM, 1000);
+    simulations(5, (400_000, 40), STORM, 1000);
 }
 
-/// The same with snapshots every few entries, so that whoever comes back late gets one.
+/// In addition, the log is compacted every few entries, so a lagging node needs a snapshot.
 #[test]
 fn bad_links_crashes_and_snapshots() {
-    storms(3, (500_000, 60), STORM, 8);
-    storms(5, (600_000, 40), STORM, 8);
+    simulations(3, (500_000, 60), STORM, 8);
+    simulations(5, (600_000, 40), STORM, 8);
 }

@@ -1,9 +1,9 @@
-//! The ways in which Raft is broken here, each with the rule that it breaks.
+//! The deliberately broken variants of Raft, each with the rule that it violates.
 
 pub struct Variant {
-    /// The rule, and what is done instead.
+    /// The rule, and how the variant violates it.
     pub name: &'static str,
-    /// File below `src`, the sound piece (an expression or whole statements), the broken one.
+    /// The file under `src`, the correct fragment (an expression or statements), its replacement.
     pub edits: &'static [(&'static str, &'static str, &'static str)],
 }
 
@@ -83,7 +83,7 @@ pub const VARIANTS: &[Variant] = &[
         )],
     },
     Variant {
-        name: "§5.3: entries are acknowledged that are not persisted",
+        name: "§5.3: entries are acknowledged without being persisted",
         edits: &[(FOLLOWER, "self.persist_log_from(first);", "")],
     },
     Variant {
@@ -115,16 +115,17 @@ pub const VARIANTS: &[Variant] = &[
         edits: &[(LEADER, "self.log.term_at(n) == Some(self.current_term)", "true")],
     },
     Variant {
-        name: "§7: an old snapshot takes the log back",
+        name: "§7: an old snapshot rolls the log back",
         edits: &[(SNAPSHOT, "index <= self.commit_index", "false")],
     },
     Variant {
-        name: "§8: a refusal of an old term is a proof for reads",
+        name: "§8: a rejection from an old term confirms reads",
         edits: &[
             (FOLLOWER, "if term == self.current_term { round } else { 0 }", "round"),
             (
                 LEADER,
-                "assert!(round <= leader.reads.round(), \"{from} answers a round that has not begun\");",
+                "assert!(round <= leader.reads.round(),
+                    \"{from} answers a round that has not begun\");",
                 "",
             ),
         ],
@@ -138,7 +139,7 @@ pub const VARIANTS: &[Variant] = &[
         edits: &[(READ, "commit.max(self.noop)", "commit")],
     },
     Variant {
-        name: "§8: a request that comes again is applied again",
+        name: "§8: a duplicate request is applied again",
         edits: &[(
             "raft/kv/machine.rs",
             "serial < session.settled || session.replies.contains_key(&serial)",
@@ -146,7 +147,7 @@ pub const VARIANTS: &[Variant] = &[
         )],
     },
     Variant {
-        name: "driver: messages leave before what they promise is persisted",
+        name: "driver: messages are sent before the state is persisted",
         edits: &[(
             DRIVER,
             "if !persist.is_empty() {
@@ -159,7 +160,7 @@ pub const VARIANTS: &[Variant] = &[
         )],
     },
     Variant {
-        name: "driver: who begins to watch is told what overtakes the rest",
+        name: "driver: entering detail mode reorders the effects",
         edits: &[
             (
                 DRIVER,
@@ -185,7 +186,7 @@ pub const VARIANTS: &[Variant] = &[
         ],
     },
     Variant {
-        name: "effects: of two votes in a turn the first is persisted",
+        name: "effects: the first of two votes in a turn is persisted",
         edits: &[(
             "raft/effects.rs",
             "later.hard_state.or(self.hard_state.take())",

@@ -1,4 +1,4 @@
-//! A cluster of real processes on loopback addresses of its own, and a client that speaks RESP.
+//! A cluster of real processes on its own loopback addresses, and a RESP client.
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -15,7 +15,7 @@ use serde_json::Value;
 #[path = "../common/network.rs"]
 mod network;
 
-/// Nothing here takes longer on a machine that works.
+/// The timeout for every wait. It is reached only if something is broken.
 pub const DEADLINE: Duration = Duration::from_secs(60);
 
 pub struct Cluster {
@@ -36,7 +36,7 @@ impl Cluster {
         cluster
     }
 
-    /// A cluster of which no node runs yet.
+    /// Creates a cluster without starting its nodes.
     pub fn new(size: usize) -> Self {
         Self {
             names: (1..=size).map(|i| format!("n{i}")).collect(),
@@ -51,7 +51,7 @@ impl Cluster {
         format!("{}.{}:7400", self.network, i + 1).parse().expect("an address")
     }
 
-    /// Where a keeper may listen for node `i`. Without one there is none.
+    /// Returns the socket on which a test can act as the keeper of node `i`.
     pub fn keeper_socket(&self, i: usize) -> PathBuf {
         self.directory.path().join(format!("{}.sock", self.names[i]))
     }
@@ -60,7 +60,7 @@ impl Cluster {
         format!("{}.{}:6379", self.network, i + 1).parse().expect("an address")
     }
 
-    fn data(&self, i: usize) -> PathBuf {
+    pub fn data(&self, i: usize) -> PathBuf {
         self.directory.path().join(&self.names[i])
     }
 
@@ -85,7 +85,7 @@ impl Cluster {
         self.children[i] = Some(command.spawn().expect("a node starts"));
     }
 
-    /// SIGKILL.
+    /// Kills node `i` with SIGKILL.
     pub fn kill(&mut self, i: usize) {
         if let Some(mut child) = self.children[i].take() {
             child.kill().expect("a child can be killed");
@@ -93,14 +93,14 @@ impl Cluster {
         }
     }
 
-    /// SIGSTOP, SIGCONT.
+    /// Sends a signal, such as SIGSTOP or SIGCONT, to node `i`.
     pub fn signal(&self, i: usize, signal: nix::sys::signal::Signal) {
         let pid = self.children[i].as_ref().expect("it runs").id();
         nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid as i32), signal)
             .expect("a child can be signalled");
     }
 
-    /// A field of a node's INFO; nothing if it does not answer.
+    /// Returns a field of a node's INFO, or `None` if the node does not answer.
     pub fn info(&self, i: usize, field: &str) -> Option<String> {
         let BytesFrame::BulkString(text) =
             Client::connect(self.client_address(i)).ok()?.call(&["INFO"]).ok()?
@@ -112,7 +112,7 @@ impl Cluster {
         text.lines().find_map(|line| line.strip_prefix(&prefix)).map(str::to_owned)
     }
 
-    /// Waits for a leader of whom a majority knows. Gives its place.
+    /// Waits for a leader that a majority knows, and returns its index.
     pub fn leader(&self) -> usize {
         wait_for("a leader", || {
             let known: Vec<String> =
@@ -125,7 +125,7 @@ impl Cluster {
         })
     }
 
-    /// Waits until all nodes have applied all they have, and that is the same.
+    /// Waits until all nodes have the same last index and have applied their whole log.
     pub fn settle(&self) {
         wait_for("equal logs", || {
             let all = 0..self.names.len();
@@ -159,7 +159,7 @@ impl Drop for Cluster {
     }
 }
 
-/// Asks again and again until there is an answer.
+/// Polls until `look` returns a value.
 pub fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
     let start = Instant::now();
     loop {

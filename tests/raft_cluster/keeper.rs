@@ -1,4 +1,4 @@
-//! A keeper as a node sees it: it listens, is told events, asks questions. And a switch that passes everything on.
+//! A fake keeper that receives a node's events and sends it requests, and a pass-through switch.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -71,7 +71,7 @@ impl Keeper {
     }
 }
 
-/// Takes connections, reads whom they are for, and passes on what comes.
+/// Accepts connections, reads their destination, and forwards their data.
 pub struct Switch {
     pub address: SocketAddr,
     bytes: Arc<AtomicU64>,

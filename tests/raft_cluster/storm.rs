@@ -1,8 +1,9 @@
-//! A world of real nodes, and all that `lab` can do to it: nodes are killed and paused, links are cut in one direction, slowed,
-//! held and made lossy, watchers come and go. Meanwhile clients read and write, and what they saw must be the history of one
-//! copy of the data.
+//! A randomized fault test with real nodes in a world, using every fault that `lab` can inject.
+//! Nodes are killed and paused. Links are cut in one direction, delayed, held and made lossy.
+//! Observers connect and disconnect. Meanwhile clients read and write, and their history must be
+//! linearizable.
 //!
-//! `STORMS=500 cargo test --test raft_cluster storm` does so many things to the world instead of a few.
+//! `STORMS=500 cargo test --test raft_cluster storm` injects 500 faults.
 
 use std::io::Read;
 use std::os::unix::net::UnixStream;
@@ -21,11 +22,11 @@ use super::linearizable::{Call, Got, Op, check};
 const NODES: u64 = 5;
 const CLIENTS: u64 = 6;
 const STORMS: usize = 12;
-/// So many keys are in use at a time, each for so many calls.
+/// The number of keys in use at a time, and the number of calls made on each key.
 const KEYS: u64 = 4;
 const CALLS: usize = 200;
 
-/// What the clients did and saw, key by key.
+/// The clients' history for each key.
 struct Histories {
     began: Instant,
     keys: Mutex<Vec<Vec<Call>>>,
@@ -37,7 +38,7 @@ impl Histories {
         self.began.elapsed().as_nanos() as u64
     }
 
-    /// A client is about to call. Gives the key, and the place in its history.
+    /// Records the start of a call. Returns the key and the call's position in its history.
     fn call(&self, chance: &mut Chance) -> (usize, usize, Op) {
         let called = self.now();
         let mut keys = self.keys.lock().expect("no panic");
@@ -79,7 +80,7 @@ fn ask(line: &mut Client, key: usize, op: &Op) -> Option<Got> {
     }
 }
 
-/// One client. When it gets no answer it goes to the next node.
+/// Runs one client. If it gets no answer, it connects to the next node.
 fn client(number: u64, histories: &Histories, over: &AtomicBool) {
     let (mut chance, mut node, mut line) = (Chance::new(number), number, None);
     while !over.load(SeqCst) {
@@ -102,7 +103,7 @@ fn lab(words: &str) {
     assert!(output.status.success(), "lab {words}: {}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// Watches the world until it is dropped, as a screen does.
+/// Subscribes to the world's events, as the screen does, until the stream is dropped.
 fn watch() -> UnixStream {
     let mut stream = UnixStream::connect(SOCKET).expect("the keeper listens");
     write_frame(&mut stream, &ToKeeper::Watch { since: None }).expect("the keeper reads");
@@ -111,7 +112,7 @@ fn watch() -> UnixStream {
     stream
 }
 
-/// Does something to the world, and undoes it when some more calls were answered, or a second has passed.
+/// Injects a fault, and removes it after some more calls have been answered or after a second.
 fn misfortune(chance: &mut Chance, histories: &Histories) {
     let mut nodes: Vec<String> = (1..=NODES).map(|i| format!("n{i}")).collect();
     let mut one = || nodes.swap_remove(chance.between(0, nodes.len() as u64 - 1) as usize);

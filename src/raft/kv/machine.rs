@@ -1,31 +1,35 @@
-//! The map, and the table of sessions beside it.
+//! The key-value map and the session table.
 //!
-//! "The solution is for clients to assign unique serial numbers to every command. Then, the state machine tracks the
-//! latest serial number processed for each client, along with the associated response. If it receives a command whose
-//! serial number has already been executed, it responds immediately without re-executing the request" (§8). A client here
-//! may have several requests under way, so a session keeps the replies of all that are not yet settled, i.e. of which the
-//! client may not have the answer (thesis, §6.3).
+//! "The solution is for clients to assign unique serial numbers to every command. Then, the state
+//! machine tracks the latest serial number processed for each client, along with the associated
+//! response. If it receives a command whose serial number has already been executed, it responds
+//! immediately without re-executing the request" (§8). A client may have several requests in
+//! flight, so a session keeps every reply that the client may not have received yet (thesis, §6.3).
 //!
-//! Sessions end without a word, so the table keeps the [`SESSIONS`] that were used last. Which are forgotten follows from
-//! the log alone, so all replicas forget the same. What comes of a forgotten session afterwards may be a copy of what was
-//! applied long ago, so it is refused (thesis, §6.3). It is told from a new session by its number: a node numbers its
-//! sessions upwards.
+//! Clients do not announce the end of a session, so the table keeps only the [`SESSIONS`] most
+//! recently used ones. Eviction depends only on the log, so all replicas evict the same sessions. A
+//! request from an evicted session could be a duplicate, so it is refused (thesis, §6.3). Each node
+//! numbers its sessions in increasing order, which distinguishes evicted sessions from new ones.
 
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::command::{Reply, Write, integer};
+use super::command::{Command, Condition, Query, Reply, Write, integer};
+use super::glob::glob;
 use crate::raft::event::Index;
 use crate::raft::message::{ClientId, Entry, Payload, Request, RequestId};
 
-/// How many sessions are remembered.
+/// The maximum number of sessions in the table.
 pub const SESSIONS: usize = 16_384;
 
-/// What a request of a forgotten session is told. Its connection ends with that.
+/// The error for a request from an evicted session. The node then closes the connection.
 pub const FORGOTTEN: &str =
-    "ERR this connection was idle while very many others wrote, and is forgotten; connect again";
+    "ERR this session expired because too many newer connections have written; reconnect";
+
+/// The size limit of an array reply. A short command can name a large value many times.
+const MAX_ARRAY: usize = 64 << 20;
 
 /// The replicated state machine.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -33,9 +37,10 @@ pub struct Machine {
     applied: Index,
     map: BTreeMap<Bytes, Bytes>,
     sessions: BTreeMap<ClientId, Session>,
-    /// When each session was used last: which to forget first.
+    /// The sessions by the index of their latest request. The first one is evicted next.
     used: BTreeMap<Index, ClientId>,
-    /// The latest session of each node that was forgotten.
+    /// The highest evicted session id of each node. Version 1 snapshots lack this field.
+    #[serde(default)]
     forgotten: BTreeMap<u8, ClientId>,
 }
 
@@ -52,11 +57,12 @@ impl Machine {
         self.applied
     }
 
-    /// Applies the next entry. Gives the request's reply: of the first time, if it comes again; nothing for a no-op, or
-    /// if the answer has long been taken.
+    /// Applies the next entry and returns the reply to its request. A duplicate request gets the
+    /// original reply. Returns `None` for a no-op, and for a duplicate whose reply the client has
+    /// already received.
     ///
     /// # Panics
-    /// If an entry is left out or comes twice: then the node broke its promise.
+    /// If an entry is skipped or repeated, which would be a bug in the node.
     pub fn apply(&mut self, entry: &Entry) -> Option<(RequestId, Reply)> {
         assert_eq!(entry.index, self.applied + 1, "entries are applied in order, each once");
         self.applied = entry.index;
@@ -64,7 +70,7 @@ impl Machine {
         Some((request.id, self.once(request)?))
     }
 
-    /// The reply of a request that was applied, as long as its client may not have it.
+    /// Returns the stored reply to an applied request, until the client is known to have it.
     pub fn reply_of(&self, id: RequestId) -> Option<&Reply> {
         self.sessions.get(&id.client)?.replies.get(&id.serial)
     }
@@ -110,11 +116,30 @@ impl Machine {
                 self.map.insert(key.clone(), value.clone());
                 Reply::ok()
             }
-            Write::Del(keys) => {
-                let there = keys.iter().filter(|key| self.map.remove(*key).is_some()).count();
-                Reply::Integer(there as i64)
+            Write::SetWith { key, value, condition, get } => {
+                let (old, was_set) = self.set_if(key, value, *condition);
+                match (get, was_set) {
+                    (true, _) => Reply::Bulk(old),
+                    (false, true) => Reply::ok(),
+                    (false, false) => Reply::Bulk(None),
+                }
             }
-            Write::Incr(key) => self.increment(key),
+            Write::SetNx(key, value) => {
+                Reply::Integer(self.set_if(key, value, Some(Condition::IfAbsent)).1.into())
+            }
+            Write::MSet(pairs) => {
+                self.map.extend(pairs.iter().cloned());
+                Reply::ok()
+            }
+            Write::Del(keys) => count(keys, |key| self.map.remove(key).is_some()),
+            Write::GetDel(key) => Reply::Bulk(self.map.remove(key)),
+            Write::Incr(key) => self.add(key, 1),
+            Write::Add(key, by) => self.add(key, *by),
+            Write::Flush => {
+                self.map.clear();
+                Reply::ok()
+            }
+            Write::Transaction(commands) => self.transaction(commands),
             Write::Append(key, value) => {
                 let joined = [self.map.get(key).map_or(&[][..], |old| old), value].concat();
                 let length = joined.len() as i64;
@@ -124,20 +149,89 @@ impl Machine {
         }
     }
 
-    fn increment(&mut self, key: &Bytes) -> Reply {
+    /// Runs every command. As in Redis, a command that fails does not roll back the others.
+    fn transaction(&mut self, commands: &[Command]) -> Reply {
+        let mut size = 0;
+        let run = |command: &Command| {
+            let reply = match command {
+                Command::Write(write) => self.write(write),
+                read => self.read(read),
+            };
+            if !matches!(reply, Reply::Bulk(_) | Reply::Array(_)) {
+                return reply;
+            }
+            size += reply.size();
+            if size > MAX_ARRAY { too_large() } else { reply }
+        };
+        Reply::Array(commands.iter().map(run).collect())
+    }
+
+    /// Sets a key if the condition holds. Returns the old value and whether the key was set.
+    fn set_if(
+        &mut self,
+        key: &Bytes,
+        value: &Bytes,
+        condition: Option<Condition>,
+    ) -> (Option<Bytes>, bool) {
+        let old = self.map.get(key).cloned();
+        let holds = match condition {
+            None => true,
+            Some(Condition::IfAbsent) => old.is_none(),
+            Some(Condition::IfPresent) => old.is_some(),
+        };
+        if holds {
+            self.map.insert(key.clone(), value.clone());
+        }
+        (old, holds)
+    }
+
+    fn add(&mut self, key: &Bytes, by: i64) -> Reply {
         let old = self.map.get(key).map_or(Some(0), |text| integer(text));
         let Some(old) = old else { return Reply::not_an_integer() };
-        let Some(new) = old.checked_add(1) else {
+        let Some(new) = old.checked_add(by) else {
             return Reply::Error("ERR increment or decrement would overflow".into());
         };
         self.map.insert(key.clone(), new.to_string().into());
         Reply::Integer(new)
     }
 
-    /// Looks, and changes nothing.
+    /// Returns the value of a key, as GET does.
     pub fn get(&self, key: &Bytes) -> Reply {
         Reply::Bulk(self.map.get(key).cloned())
     }
+
+    /// Runs a read-only command.
+    pub(crate) fn read(&self, command: &Command) -> Reply {
+        match command {
+            Command::Get(key) => self.get(key),
+            Command::Query(query) => self.query(query),
+            Command::Write(_) => unreachable!("a write goes through the log"),
+        }
+    }
+
+    fn query(&self, query: &Query) -> Reply {
+        let reply = match query {
+            Query::MGet(keys) => Reply::Array(keys.iter().map(|key| self.get(key)).collect()),
+            Query::Exists(keys) => count(keys, |key| self.map.contains_key(key)),
+            Query::StrLen(key) => Reply::Integer(self.map.get(key).map_or(0, Bytes::len) as i64),
+            Query::Keys(pattern) => {
+                let matching = self.map.keys().filter(|key| glob(pattern, key));
+                Reply::Array(matching.map(|key| Reply::Bulk(Some(key.clone()))).collect())
+            }
+            Query::Type(key) if self.map.contains_key(key) => Reply::Status("string".into()),
+            Query::Type(_) => Reply::Status("none".into()),
+            Query::DbSize => Reply::Integer(self.map.len() as i64),
+        };
+        if reply.size() > MAX_ARRAY { too_large() } else { reply }
+    }
+}
+
+fn count(keys: &[Bytes], mut holds: impl FnMut(&Bytes) -> bool) -> Reply {
+    Reply::Integer(keys.iter().filter(|key| holds(key)).count() as i64)
+}
+
+fn too_large() -> Reply {
+    Reply::Error(format!("ERR the reply exceeds {MAX_ARRAY} bytes; read fewer keys at a time"))
 }
 
 #[cfg(test)]
@@ -149,8 +243,36 @@ mod tests {
         Entry { index, term: 1, payload: Payload::Request(Request { id, settled, command }) }
     }
 
-    /// Only so many sessions are remembered, and the least used go first. A late copy of what one of those asked is not
-    /// applied again; new sessions, and those of other nodes, are served.
+    /// A duplicate request gets the original reply until the client has received it (§8).
+    #[test]
+    fn a_request_is_applied_once() {
+        let mut machine = Machine::default();
+        let mut apply = |index, serial, settled| {
+            let entry = entry(index, 7, serial, settled, Write::Incr("n".into()));
+            machine.apply(&entry).map(|(_, reply)| reply)
+        };
+        assert_eq!(apply(1, 1, 1), Some(Reply::Integer(1)));
+        assert_eq!(apply(2, 1, 1), Some(Reply::Integer(1)), "a duplicate");
+        assert_eq!(apply(3, 2, 1), Some(Reply::Integer(2)));
+        assert_eq!(apply(4, 1, 1), Some(Reply::Integer(1)), "the client may still be waiting");
+        assert_eq!(apply(5, 3, 3), Some(Reply::Integer(3)), "1 and 2 are settled");
+        assert_eq!(apply(6, 2, 1), None, "a settled request is not applied again");
+        assert_eq!(machine.get(&"n".into()), Reply::Bulk(Some("3".into())));
+    }
+
+    #[test]
+    fn array_replies_are_bounded() {
+        let mut machine = Machine::default();
+        machine.write(&Write::Set { key: "k".into(), value: vec![0; 1 << 20].into() });
+        assert_eq!(machine.query(&Query::MGet(vec!["k".into(); 100])), too_large());
+        let mut commands = vec![Command::Get("k".into()); 100];
+        commands.push(Command::Write(Write::Incr("n".into())));
+        let Reply::Array(replies) = machine.transaction(&commands) else { panic!("an array") };
+        assert_eq!(replies[99..], [too_large(), Reply::Integer(1)]);
+    }
+
+    /// The least recently used sessions are evicted. A late duplicate from an evicted session is
+    /// refused, while new sessions and sessions of other nodes are served.
     #[test]
     fn old_sessions_are_forgotten_and_refused() {
         let mut machine = Machine::default();
@@ -172,9 +294,9 @@ mod tests {
         assert_eq!(apply(3, 1 << 56 | 10), length(2), "another node's");
     }
 
-    /// INCR keeps Redis's rules for what a number is.
+    /// INCR accepts the same number syntax as Redis.
     #[test]
-    fn numbers() {
+    fn incr_accepts_only_canonical_integers() {
         let mut machine = Machine::default();
         let mut index = 0;
         let mut run = |command| {

@@ -1,14 +1,15 @@
-//! The state machine (Figure 1): a map of strings that speaks Redis's words.
+//! The state machine (Figure 1): a map of strings with Redis's commands.
 //!
-//! [`command`] says what can be asked: a [`Write`] goes through the log, GET does not. [`machine`] is the map, and
-//! with it the table of client sessions that lets each request be applied once (§8): being part of the state machine,
-//! it is replicated, snapshotted and rebuilt like the rest.
+//! [`command`] defines the commands. A [`Write`] goes through the log, and a [`Query`] does not.
+//! [`machine`] has the map and the session table that detects duplicate requests (§8). The table is
+//! part of the state machine, so it is replicated and included in snapshots.
 //!
-//! Left out: most of what Redis has. What needs a clock (EXPIRE, SET … EX) could not be here: replicas must compute the same from
-//! the log alone.
+//! Only string commands are supported. Commands that need a clock (EXPIRE, SET … EX) are refused,
+//! because every replica must compute the same state from the log alone.
 
 pub mod command;
+mod glob;
 pub mod machine;
 
-pub use command::{Command, Reply, Write};
+pub use command::{Command, Condition, Query, Reply, Write};
 pub use machine::{FORGOTTEN, Machine};

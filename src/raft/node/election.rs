@@ -4,21 +4,21 @@ use super::{Node, State};
 use crate::raft::event::{Index, NodeName, RaftEvent, Term};
 use crate::raft::message::Rpc;
 
-/// A candidate counts its votes.
+/// A candidate's state: the votes that it has received.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub(super) struct Candidate {
     votes: Vec<NodeName>,
 }
 
 impl Node {
-    /// "On conversion to candidate, start election: increment currentTerm, vote for self, reset election timer, send
-    /// RequestVote RPCs to all other servers" (Figure 2).
+    /// "On conversion to candidate, start election: increment currentTerm, vote for self, reset
+    /// election timer, send RequestVote RPCs to all other servers" (Figure 2).
     pub(super) fn start_election(&mut self, why: &str) {
         self.current_term += 1;
         self.voted_for = Some(self.config.name.clone());
         self.persist_hard_state();
         self.state = State::Candidate(Candidate::default());
-        self.tell_state(why);
+        self.emit_state(why);
         self.restart_timer();
         let (last_log_index, last_log_term) = (self.log.last_index(), self.log.last_term());
         self.send_to_peers(&Rpc::RequestVote {
@@ -50,7 +50,7 @@ impl Node {
         last_index: Index,
         last_term: Term,
     ) {
-        let refusal = self.why_not(candidate, term, last_index, last_term);
+        let refusal = self.reason_to_refuse(candidate, term, last_index, last_term);
         let (vote_granted, why) = (refusal.is_none(), refusal.unwrap_or_default().to_owned());
         let changed = vote_granted && self.voted_for.is_none();
         if vote_granted {
@@ -62,14 +62,14 @@ impl Node {
             RaftEvent::Vote { term, candidate: candidate.into(), granted: vote_granted, why };
         self.out.0.events.push(vote);
         if changed {
-            self.tell_state("voted");
+            self.emit_state("voted");
         }
         self.send(candidate, Rpc::RequestVoteReply { term: self.current_term, vote_granted });
     }
 
-    /// Why a vote is refused: 1. the term is stale (§5.1); 2. another has the vote (§5.2), or the candidate's log is not at
-    /// least as up-to-date as ours (§5.4.1).
-    fn why_not(
+    /// Returns the reason to refuse a vote, if any: the term is stale (§5.1), another candidate has
+    /// this node's vote (§5.2), or the candidate's log is less up-to-date than ours (§5.4.1).
+    fn reason_to_refuse(
         &self,
         candidate: &str,
         term: Term,

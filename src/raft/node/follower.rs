@@ -6,11 +6,11 @@ use super::Node;
 use crate::raft::event::{Index, NodeName, RaftEvent, Role, TAIL, Term};
 use crate::raft::message::{AppendOutcome, Entry, Rpc};
 
-/// A follower knows its leader, once it has heard of it.
+/// A follower's state. `leader` is `None` until a message from the leader arrives.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub(super) struct Follower {
     pub(super) leader: Option<NodeName>,
-    /// The snapshot under way: its last index and term, and the bytes so far.
+    /// The snapshot being received: its last index and term, and the bytes so far.
     pub(super) incoming: Option<((Index, Term), BytesMut)>,
 }
 
@@ -29,21 +29,23 @@ impl Node {
         let outcome = if term < self.current_term {
             AppendOutcome::Refused { prev_log_index: prev.0, hint: self.log.last_index() + 1 }
         } else {
-            self.hear_leader(leader);
+            self.follow_leader(leader);
             self.receive_entries(leader, prev, entries, leader_commit)
         };
         let round = self.echo(term, round);
         self.send(leader, Rpc::AppendEntriesReply { term: self.current_term, outcome, round });
     }
 
-    /// The round for a reply to a request of `term`. That a request of a past term arrived says nothing about who leads
-    /// now, though its sender may lead again by now and count rounds from 1.
+    /// Returns the round to put in the reply to a request from `term`. A request from an earlier
+    /// term gets 0. Its sender may be the leader again and count rounds from 1, and must not take
+    /// this reply as confirmation of its new leadership.
     pub(super) fn echo(&self, term: Term, round: u64) -> u64 {
         if term == self.current_term { round } else { 0 }
     }
 
-    /// "If AppendEntries RPC received from new leader: convert to follower" (Figure 2), and reset the election timer.
-    pub(super) fn hear_leader(&mut self, leader: &str) {
+    /// "If AppendEntries RPC received from new leader: convert to follower" (Figure 2), and reset
+    /// the election timer.
+    pub(super) fn follow_leader(&mut self, leader: &str) {
         assert_ne!(self.role(), Role::Leader, "two leaders in term {} (§5.2)", self.current_term);
         if self.leader().is_none_or(|known| known != leader) {
             self.become_follower(Some(leader.into()), "found_leader");
@@ -58,9 +60,10 @@ impl Node {
         entries: Vec<Entry>,
         leader_commit: Index,
     ) -> AppendOutcome {
-        // 2. "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm" (§5.3)
+        // 2. "Reply false if log doesn't contain an entry at prevLogIndex whose term matches
+        //    prevLogTerm" (§5.3)
         if let Some(hint) = self.disagreement(prev_log_index, prev_log_term) {
-            self.tell(|| RaftEvent::Refused {
+            self.emit(|| RaftEvent::Refused {
                 leader: leader.into(),
                 prev_index: prev_log_index,
                 hint,
@@ -69,14 +72,16 @@ impl Node {
         }
         let last_new = prev_log_index + entries.len() as Index;
         self.store_entries(entries);
-        // 5. "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)"
+        // 5. "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new
+        //    entry)"
         self.commit_to(leader_commit.min(last_new));
         AppendOutcome::Matched(last_new)
     }
 
-    /// Where the leader may try next if the logs disagree at `index`: one past the end of a log that is too short, or the
-    /// first entry of the conflicting term, which lets the leader skip that term in one stride (§5.3). What a snapshot
-    /// replaced was committed and agrees.
+    /// Returns the index at which the leader should retry if the logs disagree at `index`. That is
+    /// one past the end of a log that is too short, or the first entry of the conflicting term,
+    /// which lets the leader skip the whole term (§5.3). Compacted entries are committed, so they
+    /// always agree.
     fn disagreement(&self, index: Index, term: Term) -> Option<Index> {
         match self.log.term_at(index) {
             Some(own) if own == term => None,
@@ -86,7 +91,8 @@ impl Node {
         }
     }
 
-    /// 3. "If an existing entry conflicts with a new one, delete the existing entry and all that follow it" (§5.3)
+    /// 3. "If an existing entry conflicts with a new one, delete the existing entry and all that
+    ///    follow it" (§5.3)
     /// 4. "Append any new entries not already in the log"
     fn store_entries(&mut self, entries: Vec<Entry>) {
         let known =
@@ -96,19 +102,19 @@ impl Node {
         if first <= self.log.last_index() {
             assert!(first > self.commit_index, "a committed entry is never removed (§5.4)");
             self.log.truncate(first);
-            self.tell(|| RaftEvent::Truncated { from: first });
+            self.emit(|| RaftEvent::Truncated { from: first });
         }
         entries.into_iter().skip(skip).for_each(|entry| self.log.push(entry));
         self.persist_log_from(first);
-        self.tell_appended(first);
+        self.emit_appended(first);
     }
 
-    pub(super) fn tell_appended(&mut self, first: Index) {
+    pub(super) fn emit_appended(&mut self, first: Index) {
         if self.watched {
             let last = self.log.last_index();
             let from = first.max((last + 1).saturating_sub(TAIL as Index));
             let entries = self.log.range(from, last).map(Entry::view).collect();
-            self.tell(|| RaftEvent::Appended { entries });
+            self.emit(|| RaftEvent::Appended { entries });
         }
     }
 }

@@ -8,12 +8,12 @@ use crate::raft::event::{Index, NodeName, RaftEvent, Term};
 use crate::raft::message::{AppendOutcome, Entry, Message, Outgoing, Payload, Rpc};
 use crate::raft::progress::{Mode, Progress};
 
-/// At most so many entries travel in one message,
+/// The maximum number of entries in one message.
 const BATCH_ENTRIES: usize = 1024;
-/// and about so many bytes; but always one entry.
+/// The approximate size limit of one message. A single entry may exceed it.
 const BATCH_BYTES: usize = 1 << 20;
 
-/// A leader knows how far each follower is, and which reads wait.
+/// A leader's state: the progress of each follower, and the pending reads.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) struct Leader {
     pub(super) progress: BTreeMap<NodeName, Progress>,
@@ -21,14 +21,14 @@ pub(super) struct Leader {
 }
 
 impl Node {
-    /// "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server" (Figure 2); here with the no-op
-    /// that §8 has a leader commit "at the start of its term".
+    /// "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server" (Figure
+    /// 2); here with the no-op that §8 has a leader commit "at the start of its term".
     pub(super) fn become_leader(&mut self) {
         let last = self.log.last_index();
         let progress =
             self.config.peers.iter().map(|peer| (peer.clone(), Progress::new(last))).collect();
         self.state = State::Leader(Leader { progress, reads: Reads::new(last + 1) });
-        self.tell_state("won");
+        self.emit_state("won");
         self.append_as_leader(vec![Payload::Noop]);
         self.heartbeat();
         self.advance_commit();
@@ -41,11 +41,12 @@ impl Node {
             self.log.push(Entry { index, term: self.current_term, payload });
         }
         self.persist_log_from(first);
-        self.tell_appended(first);
+        self.emit_appended(first);
     }
 
-    /// Heartbeats to all: "repeat during idle periods to prevent election timeouts" (§5.2). To a follower that has not
-    /// answered they carry what it lacks: "the leader retries AppendEntries RPCs indefinitely" (§5.3).
+    /// Sends heartbeats: "repeat during idle periods to prevent election timeouts" (§5.2). A
+    /// follower that is behind gets its missing entries: "the leader retries AppendEntries RPCs
+    /// indefinitely" (§5.3).
     pub(super) fn heartbeat(&mut self) {
         (self.elapsed, self.timeout) = (0, HEARTBEAT);
         if let State::Leader(leader) = &mut self.state {
@@ -66,8 +67,9 @@ impl Node {
         }
     }
 
-    /// "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries starting at nextIndex"
-    /// (Figure 2), as far as the follower's [`Progress`] allows. Says whether anything was sent.
+    /// "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries
+    /// starting at nextIndex" (Figure 2), as far as the follower's [`Progress`] allows. Returns
+    /// true if anything was sent.
     pub(super) fn replicate_to(&mut self, peer: &str) -> bool {
         let mut sent = false;
         while let Some(progress) = self.progress_of(peer)
@@ -88,7 +90,7 @@ impl Node {
         sent
     }
 
-    /// A heartbeat to a follower to which there is nothing to send, or may be nothing sent.
+    /// Sends a heartbeat to a follower that is up to date or whose window is full.
     fn send_heartbeat(&mut self, peer: &str) {
         let Some(progress) = self.progress_of(peer) else { return };
         match progress.mode {
@@ -116,7 +118,7 @@ impl Node {
         self.send_early(peer, rpc);
     }
 
-    /// What a leader sends promises nothing about its own disk and need not wait for it.
+    /// Sends without waiting for the disk. A leader's messages promise nothing about its own disk.
     pub(super) fn send_early(&mut self, to: &str, rpc: Rpc) {
         self.out.0.replicate.push(Outgoing { to: to.into(), message: Message::Rpc(rpc) });
     }
@@ -128,14 +130,14 @@ impl Node {
         outcome: AppendOutcome,
         round: u64,
     ) {
-        if !self.hears(from, term, round) {
+        if !self.accept_reply(from, term, round) {
             return;
         }
         match outcome {
             AppendOutcome::Matched(index) => {
                 assert!(
                     index <= self.log.last_index(),
-                    "{from} has entries of this term that its leader has not"
+                    "{from} has entries from this term that the leader lacks"
                 );
                 self.update(from, |progress| progress.matched(index));
                 self.advance_commit();
@@ -147,9 +149,9 @@ impl Node {
         self.replicate_to(from);
     }
 
-    /// Whether this is a leader, and the reply is of its term to a request of its term; then the follower knew it as the
-    /// leader in that round.
-    pub(super) fn hears(&mut self, from: &str, term: Term, round: u64) -> bool {
+    /// Returns true if this node is the leader and both the reply and its request are from the
+    /// current term. The reply then confirms the leadership for `round`, which is recorded.
+    pub(super) fn accept_reply(&mut self, from: &str, term: Term, round: u64) -> bool {
         let State::Leader(leader) = &mut self.state else { return false };
         let Some(progress) = leader.progress.get_mut(from) else { return false };
         if term != self.current_term || round == 0 {
@@ -161,9 +163,10 @@ impl Node {
         true
     }
 
-    /// "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm:
-    /// set commitIndex = N" (Figure 2). The last condition is §5.4.2: an entry of an earlier term is never committed by
-    /// counting replicas, only by committing one of this term behind it.
+    /// "If there exists an N such that N > commitIndex, a majority of `matchIndex[i] ≥ N`, and
+    /// `log[N].term == currentTerm`: set commitIndex = N" (Figure 2). The last condition is §5.4.2:
+    /// an entry from an earlier term is never committed by counting replicas, only by committing a
+    /// later entry from the current term.
     pub(super) fn advance_commit(&mut self) {
         let State::Leader(leader) = &self.state else { return };
         let mut matched: Vec<Index> = leader.progress.values().map(|p| p.match_index).collect();
@@ -183,7 +186,7 @@ impl Node {
         }
     }
 
-    /// Changes a follower's progress, and tells it if nextIndex or matchIndex moved.
+    /// Changes a follower's progress, and emits an event if nextIndex or matchIndex changed.
     pub(super) fn update(&mut self, peer: &str, change: impl FnOnce(&mut Progress)) {
         let State::Leader(leader) = &mut self.state else { return };
         let Some(progress) = leader.progress.get_mut(peer) else { return };
@@ -191,11 +194,11 @@ impl Node {
         change(progress);
         let (next, matched) = (progress.next_index, progress.match_index);
         if before != (next, matched) {
-            self.tell(|| RaftEvent::Progress { peer: peer.into(), next, matched });
+            self.emit(|| RaftEvent::Progress { peer: peer.into(), next, matched });
         }
     }
 
-    /// Reads whose round a majority has answered may be answered; the next round begins if reads wait for it.
+    /// Releases the reads whose round a majority has answered. Starts a new round if one is needed.
     pub(super) fn confirm_reads(&mut self) {
         let majority = self.majority();
         let commit = self.commit_index;
@@ -210,7 +213,7 @@ impl Node {
         }
     }
 
-    /// A round of heartbeats for reads. It does not stand in for the timed one.
+    /// Sends an extra round of heartbeats for pending reads, without resetting the heartbeat timer.
     fn read_round(&mut self) {
         let State::Leader(leader) = &mut self.state else { return };
         leader.reads.begin_round();

@@ -1,17 +1,25 @@
-//! A Raft server: Figure 2, and nothing but Figure 2.
+//! A Raft server, as specified in Figure 2.
 //!
-//! A value goes in ([`Node::step`] a message, [`Node::tick`] the passing of time, [`Node::propose`] a client's write,
-//! [`Node::read`] a client's read), and what is to be done about it comes out as [`Effects`]. The node knows no clock, no
-//! socket and no disk: time is a count of ticks, chance a seed, and what must be durable is in the effects. So the same
-//! code runs in a process, in a simulator, under a model checker and in golden scripts.
+//! The inputs are a message ([`Node::step`]), the passing of time ([`Node::tick`]), a client's
+//! write ([`Node::propose`]) and a client's read ([`Node::read`]). Each returns [`Effects`]. The
+//! node does no I/O: time is a tick count, randomness comes from a seed, and changes to persistent
+//! state are returned as effects. The same code therefore runs in a process, in the simulator, in
+//! the model checker and in golden scripts.
 //!
-//! "Rules for Servers" of Figure 2 lie in the files of this folder: `election` (followers and candidates, §5.2, §5.4.1),
-//! `follower` (receiving entries and snapshots, §5.3, §7), `leader` (replication and commitment, §5.3, §5.4.2), `read`
-//! (read-only operations, §8). What all servers share is here.
+//! This file has the rules for all servers. The other rules of Figure 2 are in:
 //!
-//! Left out: PreVote and CheckQuorum (thesis, §9.6, §6.2), because a cut-off server that comes back with a higher term,
-//! and an old leader that does not know yet, are what a student is to see; leases for reads, because they trust clocks;
-//! membership changes (§6).
+//! * `election`: candidates and votes (§5.2, §5.4.1)
+//! * `follower`: receiving entries (§5.3)
+//! * `leader`: replication and commitment (§5.3, §5.4.2)
+//! * `snapshot`: sending and installing snapshots (§7)
+//! * `read`: read-only operations (§8)
+//!
+//! Not implemented:
+//!
+//! * PreVote and CheckQuorum (thesis, §9.6, §6.2). Students should see a partitioned server return
+//!   with a higher term, and a leader that does not yet know that it was deposed.
+//! * Leases for reads, because they depend on clocks.
+//! * Membership changes (§6).
 
 mod election;
 mod follower;
@@ -32,9 +40,10 @@ use election::Candidate;
 use follower::Follower;
 use leader::Leader;
 
-/// One tick stands for this many microseconds of the paper's time.
+/// The length of one tick in microseconds, at full speed.
 pub const TICK_US: u64 = 10_000;
-/// "Election timeouts are chosen randomly from a fixed interval (e.g., 150–300ms)" (§5.2), in ticks.
+/// "Election timeouts are chosen randomly from a fixed interval (e.g., 150–300ms)" (§5.2), in
+/// ticks.
 pub const ELECTION_TIMEOUT: std::ops::RangeInclusive<u64> = 15..=30;
 /// A leader sends heartbeats this often, in ticks: 50 ms.
 pub const HEARTBEAT: u64 = 5;
@@ -46,7 +55,7 @@ pub struct Config {
     pub seed: u64,
 }
 
-/// The three states of a server (Figure 4), each with what only it has.
+/// The three server states (Figure 4), each with its own data.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 enum State {
     Follower(Follower),
@@ -54,7 +63,7 @@ enum State {
     Leader(Leader),
 }
 
-/// The node was asked for what only a leader can do; the leader that it knows of, if any.
+/// The operation needs a leader, and this node is not one. Contains the known leader, if any.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("not the leader (which is {})", .0.as_deref().unwrap_or("unknown"))]
 pub struct NotLeader(pub Option<NodeName>);
@@ -70,15 +79,16 @@ pub struct Node {
     commit_index: Index,
     last_applied: Index,
     state: State,
-    /// Ticks since the election timer (or the leader's last heartbeat) began, and when it ends.
+    /// Ticks since the election timer was reset or, on a leader, since the last heartbeat. The
+    /// timer fires when `elapsed` reaches `timeout`.
     elapsed: u64,
     timeout: u64,
-    chance: Chance,
+    rng: Chance,
     watched: bool,
     out: Pending,
 }
 
-/// The effects of the step under way. Never part of a node's identity: between steps it is empty.
+/// The effects of the current step. They are empty between steps, so comparisons ignore them.
 #[derive(Debug, Clone, Default)]
 struct Pending(Effects);
 
@@ -89,7 +99,7 @@ impl PartialEq for Pending {
 }
 impl Eq for Pending {}
 
-/// The timer and the luck that sets it are left out: to a model checker, a timer may end at any time.
+/// Ignores the timer and the random generator, because the model checker fires timers at any time.
 impl std::hash::Hash for Node {
     fn hash<H: std::hash::Hasher>(&self, hasher: &mut H) {
         (&self.config.name, self.current_term, &self.voted_for, &self.log, &self.snapshot)
@@ -99,7 +109,7 @@ impl std::hash::Hash for Node {
 }
 
 impl Node {
-    /// A server that starts, as a follower, from what it had on stable storage.
+    /// Creates a follower from the state that it had on stable storage.
     pub fn new(
         config: Config,
         hard_state: HardState,
@@ -109,7 +119,7 @@ impl Node {
         let applied = snapshot.as_ref().map_or(0, |s| s.index);
         assert_eq!(log.base().0, applied, "the log begins behind the snapshot");
         let mut node = Self {
-            chance: Chance::new(config.seed),
+            rng: Chance::new(config.seed),
             config,
             current_term: hard_state.current_term,
             voted_for: hard_state.voted_for,
@@ -128,9 +138,9 @@ impl Node {
         node
     }
 
-    /// Takes in a message from `from`.
+    /// Handles an RPC from the node `from`.
     pub fn step(&mut self, from: &str, rpc: Rpc) -> Effects {
-        self.notice_term(&rpc);
+        self.observe_term(&rpc);
         match rpc {
             Rpc::RequestVote { term, last_log_index, last_log_term } => {
                 self.request_vote(from, term, last_log_index, last_log_term);
@@ -177,7 +187,7 @@ impl Node {
         self.take()
     }
 
-    /// Lets one tick of time pass.
+    /// Advances time by one tick.
     pub fn tick(&mut self) -> Effects {
         self.elapsed += 1;
         if self.elapsed >= self.timeout {
@@ -190,7 +200,7 @@ impl Node {
         self.take()
     }
 
-    /// Appends clients' commands to the leader's log (§5.3). Gives the index of the first.
+    /// Appends client commands to the leader's log (§5.3). Returns the index of the first one.
     pub fn propose(&mut self, commands: Vec<Payload>) -> Result<(Index, Effects), NotLeader> {
         let State::Leader(_) = self.state else { return Err(NotLeader(self.leader().cloned())) };
         let first = self.log.last_index() + 1;
@@ -200,15 +210,16 @@ impl Node {
         Ok((first, self.take()))
     }
 
-    /// Asks for a linearizable read (§8): `id` comes back in [`Effects::readable`] as soon as the state machine holds all
-    /// that was committed when this was called. If the node loses its leadership first, it never comes.
+    /// Starts linearizable reads (§8). Each id is returned in [`Effects::readable`] once the state
+    /// machine contains everything that was committed before this call. If the node loses its
+    /// leadership first, the id is never returned.
     pub fn read(&mut self, ids: Vec<ReadId>) -> Result<Effects, NotLeader> {
         let State::Leader(_) = self.state else { return Err(NotLeader(self.leader().cloned())) };
         self.queue_reads(ids);
         Ok(self.take())
     }
 
-    /// Puts a snapshot of the state machine, taken after applying its last entry, in place of the log up to there (§7).
+    /// Replaces the log up to the snapshot's index, which must already have been applied (§7).
     pub fn compact(&mut self, snapshot: Snapshot) -> Effects {
         let (index, term) = (snapshot.index, snapshot.term);
         assert!(index <= self.last_applied, "only what was applied is in a snapshot");
@@ -216,13 +227,14 @@ impl Node {
             self.log.compact(index);
             self.out.0.persist.snapshot = Some(snapshot.clone());
             self.snapshot = Some(snapshot);
-            self.tell(|| RaftEvent::Snapshot { index, term });
+            self.emit(|| RaftEvent::Snapshot { index, term });
         }
         self.take()
     }
 
-    /// "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (§5.1).
-    fn notice_term(&mut self, rpc: &Rpc) {
+    /// "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
+    /// follower" (§5.1).
+    fn observe_term(&mut self, rpc: &Rpc) {
         if rpc.term() > self.current_term {
             self.current_term = rpc.term();
             self.voted_for = None;
@@ -237,18 +249,19 @@ impl Node {
         if was_leader {
             self.restart_timer();
         }
-        self.tell_state(why);
+        self.emit_state(why);
     }
 
-    /// A new random election timeout begins now (§5.2).
+    /// Resets the election timer to a new random timeout (§5.2).
     fn restart_timer(&mut self) {
         self.elapsed = 0;
-        self.timeout = self.chance.between(*ELECTION_TIMEOUT.start(), *ELECTION_TIMEOUT.end());
+        self.timeout = self.rng.between(*ELECTION_TIMEOUT.start(), *ELECTION_TIMEOUT.end());
         let timeout_us = self.timeout * TICK_US;
-        self.tell(|| RaftEvent::Timer { timeout_us });
+        self.emit(|| RaftEvent::Timer { timeout_us });
     }
 
-    /// "If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine" (§5.3).
+    /// "If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state
+    /// machine" (§5.3).
     fn commit_to(&mut self, index: Index) {
         if index <= self.commit_index {
             return;
@@ -260,8 +273,8 @@ impl Node {
         self.commit_index = index;
         self.out.0.apply.extend(self.log.range(self.last_applied + 1, index).cloned());
         self.last_applied = index;
-        self.tell(|| RaftEvent::Committed { index });
-        self.tell(|| RaftEvent::Applied { index });
+        self.emit(|| RaftEvent::Committed { index });
+        self.emit(|| RaftEvent::Applied { index });
     }
 
     fn persist_hard_state(&mut self) {
@@ -283,13 +296,13 @@ impl Node {
         }
     }
 
-    fn tell(&mut self, what: impl FnOnce() -> RaftEvent) {
+    fn emit(&mut self, what: impl FnOnce() -> RaftEvent) {
         if self.watched {
             self.out.0.events.push(what());
         }
     }
 
-    fn tell_state(&mut self, why: &str) {
+    fn emit_state(&mut self, why: &str) {
         let state = self.describe(why);
         self.out.0.events.push(state);
     }
@@ -298,13 +311,13 @@ impl Node {
         std::mem::take(&mut self.out.0)
     }
 
-    /// How many servers are a majority of the cluster.
+    /// Returns the number of servers that form a majority.
     fn majority(&self) -> usize {
         self.config.peers.len().div_ceil(2) + 1
     }
 }
 
-/// What can be seen of a node.
+/// Accessors.
 impl Node {
     pub fn name(&self) -> &NodeName {
         &self.config.name
@@ -347,7 +360,7 @@ impl Node {
         }
     }
 
-    /// The leader of its term, as far as it knows; itself if it leads.
+    /// Returns the leader of the current term if it is known, which may be this node.
     pub fn leader(&self) -> Option<&NodeName> {
         match &self.state {
             State::Follower(follower) => follower.leader.as_ref(),
@@ -356,7 +369,7 @@ impl Node {
         }
     }
 
-    /// A leader's view of its followers; nothing if it does not lead.
+    /// Returns the progress of each follower, or `None` if this node is not the leader.
     pub fn progress(&self) -> Option<&BTreeMap<NodeName, Progress>> {
         match &self.state {
             State::Leader(leader) => Some(&leader.progress),
@@ -364,17 +377,17 @@ impl Node {
         }
     }
 
-    /// Whether each small thing is told in [`Effects::events`] (the default), or changes of state alone.
+    /// Chooses between detailed [`Effects::events`] (true, the default) and state changes only.
     pub fn watch(&mut self, watched: bool) {
         self.watched = watched;
     }
 
-    /// Ticks until its timer ends: an election timeout, or a leader's next heartbeat.
+    /// Returns the ticks until the election timeout or, on a leader, until the next heartbeat.
     pub fn ticks_left(&self) -> u64 {
         self.timeout.saturating_sub(self.elapsed)
     }
 
-    /// Its state as an event.
+    /// Returns the node's current state as an event.
     pub fn describe(&self, why: &str) -> RaftEvent {
         RaftEvent::State {
             term: self.current_term,

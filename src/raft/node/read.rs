@@ -1,10 +1,11 @@
 //! Linearizable reads without a log entry (§8; thesis §6.4, "ReadIndex").
 //!
-//! Two precautions. "First, a leader must have the latest information on which entries are committed": a read waits for
-//! the no-op of the leader's term. "Second, a leader must check whether it has been deposed": it exchanges heartbeats with
-//! a majority *after* the read came in. Heartbeats carry a round number for that, and replies echo it; a round that began
-//! after the read and was answered by a majority is the proof. Reads that come in while a round is under way share the
-//! next one.
+//! The paper requires two precautions. "First, a leader must have the latest information on which
+//! entries are committed", so a read waits for the no-op of the leader's term. "Second, a leader
+//! must check whether it has been deposed", so it exchanges heartbeats with a majority *after* the
+//! read arrives. Heartbeats carry a round number, which the replies echo. A read is confirmed when
+//! a majority answers a round that started after the read arrived. Reads that arrive during a round
+//! share the next one.
 
 use std::collections::VecDeque;
 
@@ -12,12 +13,12 @@ use super::{Node, State};
 use crate::raft::effects::ReadId;
 use crate::raft::event::Index;
 
-/// The reads that wait at a leader.
+/// The leader's pending reads.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub(super) struct Reads {
     /// Index of the no-op of this leader's term.
     noop: Index,
-    /// The latest round that began, and the latest that a majority answered.
+    /// The latest round that has started, and the latest that a majority has answered.
     begun: u64,
     confirmed: u64,
     waiting: VecDeque<Waiting>,
@@ -26,9 +27,9 @@ pub(super) struct Reads {
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct Waiting {
     id: ReadId,
-    /// The state machine must have applied this (readIndex),
+    /// The index that the state machine must have applied (readIndex).
     index: Index,
-    /// and this round must have been answered.
+    /// The round that a majority must have answered.
     round: u64,
 }
 
@@ -37,7 +38,7 @@ impl Reads {
         Self { noop, ..Self::default() }
     }
 
-    /// The round that goes with what is sent now.
+    /// Returns the round number for outgoing messages.
     pub(super) fn round(&self) -> u64 {
         self.begun
     }
@@ -50,12 +51,13 @@ impl Reads {
         self.waiting.push_back(Waiting { id, index: commit.max(self.noop), round: self.begun + 1 });
     }
 
-    /// Whether reads wait for a round that has not begun, and none is under way.
+    /// Returns true if reads are waiting for a new round and no round is in progress.
     pub(super) fn wants_round(&self) -> bool {
         self.confirmed >= self.begun && self.waiting.back().is_some_and(|w| w.round > self.begun)
     }
 
-    /// A majority has answered `round`, and everything up to `commit` is applied: takes the reads that were waiting for it.
+    /// Records that a majority has answered `round` and that entries up to `commit` are applied.
+    /// Removes and returns the reads that can now run.
     pub(super) fn confirm(&mut self, round: u64, commit: Index) -> Vec<ReadId> {
         self.confirmed = self.confirmed.max(round.min(self.begun));
         let ready = self

@@ -1,4 +1,5 @@
-//! Snapshots on their way (§7): a leader sends one in chunks to who is too far behind, and a follower puts it together.
+//! Snapshot transfer (§7). The leader sends a snapshot in chunks to a follower that is too far
+//! behind, and the follower reassembles it.
 
 use bytes::{Bytes, BytesMut};
 
@@ -8,7 +9,7 @@ use crate::raft::log::Snapshot;
 use crate::raft::message::Rpc;
 use crate::raft::progress::Mode;
 
-/// A chunk of a snapshot has so many bytes.
+/// The size of a snapshot chunk in bytes.
 const CHUNK: usize = 1 << 20;
 
 impl Node {
@@ -18,8 +19,8 @@ impl Node {
         self.send_chunk(peer);
     }
 
-    /// Sends the chunk behind what the follower has (Figure 13). If a newer snapshot took the place of the one under way,
-    /// begins with that.
+    /// Sends the next chunk that the follower needs (Figure 13). If a newer snapshot has replaced
+    /// the one being sent, starts again with the newer one.
     pub(super) fn send_chunk(&mut self, peer: &str) {
         let (State::Leader(leader), Some(snapshot)) = (&self.state, &self.snapshot) else { return };
         let Some(Mode::Snapshot { index, received }) =
@@ -53,7 +54,7 @@ impl Node {
         (received, installed): (u64, bool),
         round: u64,
     ) {
-        if !self.hears(from, term, round) {
+        if !self.accept_reply(from, term, round) {
             return;
         }
         if installed {
@@ -69,8 +70,9 @@ impl Node {
         }
     }
 
-    /// InstallSnapshot, receiver's implementation (Figure 13). Chunks are taken in order; the reply says how many bytes
-    /// are here, so that a lost or doubled chunk costs nothing but itself.
+    /// InstallSnapshot, receiver's implementation (Figure 13). Chunks are accepted only in order.
+    /// The reply has the number of bytes received, so a lost or duplicated chunk does not restart
+    /// the transfer.
     pub(super) fn install_snapshot(
         &mut self,
         leader: &str,
@@ -81,13 +83,13 @@ impl Node {
     ) {
         let (mut received, mut installed) = (0, false);
         if term == self.current_term {
-            self.hear_leader(leader);
+            self.follow_leader(leader);
             installed = index <= self.commit_index;
             if !installed {
                 received = self.receive_chunk((index, last_term), offset, &data);
                 installed = done && received == offset + data.len() as u64;
                 if installed {
-                    self.begin_from_snapshot(index, last_term);
+                    self.finish_install(index, last_term);
                 }
             }
         }
@@ -104,7 +106,7 @@ impl Node {
         );
     }
 
-    /// Adds a chunk if it is the next one. Gives how many bytes are here.
+    /// Appends a chunk if it is the next one. Returns the number of bytes received so far.
     fn receive_chunk(&mut self, last: (Index, Term), offset: u64, data: &Bytes) -> u64 {
         let State::Follower(follower) = &mut self.state else { return 0 };
         if follower.incoming.as_ref().is_none_or(|(known, _)| *known != last) {
@@ -117,8 +119,9 @@ impl Node {
         bytes.len() as u64
     }
 
-    /// "Discard the entire log; reset state machine using snapshot contents" (Figure 13), except for what follows.
-    fn begin_from_snapshot(&mut self, index: Index, term: Term) {
+    /// "Discard the entire log; reset state machine using snapshot contents" (Figure 13). Entries
+    /// that follow the snapshot are kept.
+    fn finish_install(&mut self, index: Index, term: Term) {
         let State::Follower(follower) = &mut self.state else { return };
         let Some((_, bytes)) = follower.incoming.take() else { return };
         let snapshot = Snapshot { index, term, data: bytes.freeze() };
@@ -128,8 +131,8 @@ impl Node {
         self.persist_log_from(index + 1);
         self.out.0.apply.clear();
         self.snapshot = Some(snapshot);
-        self.tell(|| RaftEvent::Snapshot { index, term });
-        self.tell(|| RaftEvent::Committed { index });
-        self.tell(|| RaftEvent::Applied { index });
+        self.emit(|| RaftEvent::Snapshot { index, term });
+        self.emit(|| RaftEvent::Committed { index });
+        self.emit(|| RaftEvent::Applied { index });
     }
 }

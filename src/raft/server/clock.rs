@@ -1,8 +1,9 @@
-//! The node's clock: ticks of 10 ms of the paper's time, at the speed of the world.
+//! The node's clock. A tick is 10 ms at full speed, and longer when the world is slowed down.
 //!
-//! The driver sleeps until the next tick *that matters* and then lets all ticks pass that are due, so an idle node
-//! wakes a few times a second instead of a hundred. Time in which the process could not run (SIGSTOP, a laptop's lid, a slow
-//! fsync) is not counted: what waits in its sockets is to be heard before its timers ring.
+//! The driver sleeps until its next timer and then processes all ticks that are due, so an idle
+//! node wakes a few times a second instead of a hundred. Time during which the process could not
+//! run (SIGSTOP, a suspended laptop, a slow fsync) is not counted, so that the node reads the
+//! messages waiting in its sockets before its timers fire.
 
 use std::time::Duration;
 
@@ -10,20 +11,20 @@ use tokio::time::Instant;
 
 use crate::raft::node::{HEARTBEAT, TICK_US};
 
-/// So many ticks beyond what was planned, and the process is taken to have been stopped.
+/// If the driver wakes more than this many ticks late, the process is assumed to have been stopped.
 const SLACK: u64 = 5;
 
 pub struct Clock {
     speed: f64,
     frozen: bool,
-    /// Up to when ticks have been counted.
+    /// The time up to which ticks have been counted.
     counted: Instant,
     /// How many ticks the driver meant to sleep.
     planned: u64,
 }
 
 impl Clock {
-    /// A clock that begins to run now, or stands.
+    /// Creates a clock that starts now, unless it is frozen.
     pub fn new(speed: f64, frozen: bool) -> Self {
         Self { speed, frozen, counted: Instant::now(), planned: 0 }
     }
@@ -33,12 +34,12 @@ impl Clock {
         Duration::from_secs_f64(TICK_US as f64 / 1e6 / self.speed)
     }
 
-    /// Paper's microseconds in microseconds of wall time.
+    /// Converts a duration at full speed to wall-clock time, both in microseconds.
     pub fn wall_us(&self, paper_us: u64) -> u64 {
         (paper_us as f64 / self.speed) as u64
     }
 
-    /// Whether it runs as fast as the paper's.
+    /// Returns true if the clock is running at full speed.
     pub fn is_full(&self) -> bool {
         self.speed >= 1.0 && !self.frozen
     }
@@ -57,14 +58,14 @@ impl Clock {
         self.counted = Instant::now();
     }
 
-    /// When `ticks` more ticks will have passed; never, while frozen.
+    /// Returns the time at which `ticks` more ticks will have passed, or `None` while frozen.
     pub fn after(&mut self, ticks: u64) -> Option<Instant> {
         self.planned = ticks.max(1);
         (!self.frozen).then(|| self.counted + self.tick().mul_f64(self.planned as f64))
     }
 
-    /// The loop was at work for so long and heard nothing meanwhile. A short while counts like any other time; a stall (of
-    /// half the time between two heartbeats or more) does not.
+    /// Discounts a stall during which the loop could not receive messages. A busy period shorter
+    /// than half the heartbeat interval counts as normal time.
     pub fn pardon(&mut self, busy: Duration) {
         if busy >= self.tick().mul_f64(HEARTBEAT as f64 / 2.0) {
             self.counted += busy;

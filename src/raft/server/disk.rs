@@ -1,10 +1,12 @@
-//! Stable storage: currentTerm, votedFor, the log and a snapshot, in one file.
+//! Stable storage: currentTerm, votedFor, the log and a snapshot, in the file `raft.wal`.
 //!
-//! The file is a log of its own: first all that a node must not forget, then each change of it ([`Persist`]), in records with a
-//! length and a checksum. A write is one record and one fsync. If the power fails meanwhile, the last record may not be whole: then it
-//! was never there, for nothing was promised on it. Each start and each snapshot begins the file anew.
+//! The file is a write-ahead log. After a header with the format version, its first record is the
+//! complete state ([`Saved`]), and each further record is one change ([`Persist`]). Records have a
+//! length and a checksum. A write is one record and one fsync. A power failure can leave the last
+//! record incomplete. That record is ignored, which is safe because nothing was acknowledged for
+//! it. The file is rewritten at every start and after every snapshot.
 //!
-//! A thread of its own writes, so that the node's loop can go on reading its sockets during an fsync.
+//! A separate thread does the writing, so the node can read its sockets during an fsync.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -17,6 +19,9 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::oneshot;
 use xxhash_rust::xxh64::xxh64;
 
+use super::legacy;
+use crate::files::stored::FORMAT;
+use crate::i18n::Message;
 use crate::raft::effects::{HardState, Persist};
 use crate::raft::event::NodeName;
 use crate::raft::log::Snapshot;
@@ -24,30 +29,63 @@ use crate::raft::message::Entry;
 
 /// The file in the data directory.
 const FILE: &str = "raft.wal";
-/// Before a record stand its length and its checksum, eight bytes each.
+/// The file of format version 1, and its name after it has been converted.
+const V1_FILE: &str = "raft.redb";
+const V1_BACKUP: &str = "raft.redb.migrated";
+/// The start of the file, followed by the format version in eight bytes. Version 2 has no header
+/// and starts with the length of its first record, which can never be this large.
+const MAGIC: &[u8; 8] = b"RAFT-WAL";
+/// The size of a record's header: its length and its checksum, eight bytes each.
 const HEAD: usize = 16;
-/// So many zeros are written ahead at a time: where a file need not grow, an fsync has half the work.
-const ROOM: usize = 1 << 18;
+/// The file is extended with zeros in steps of this size. An fsync does half the work when the file
+/// size does not change.
+const PREALLOCATE: usize = 1 << 18;
 
 /// Why stable storage failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("{} is in use; does this node run already?", .0.display())]
     InUse(PathBuf),
-    #[error("{} has no log of a node", .0.display())]
     Missing(PathBuf),
-    #[error("{} belongs to node {owner}; give this node a directory of its own", .path.display())]
-    NotOurs { path: PathBuf, owner: NodeName },
-    #[error("the log in {}: {source}", .path.display())]
-    Storage { path: PathBuf, source: io::Error },
-    #[error("the log in {} is damaged, or was written by another version; remove that folder to begin anew", .0.display())]
+    NotOurs {
+        path: PathBuf,
+        owner: NodeName,
+    },
+    Storage {
+        path: PathBuf,
+        source: io::Error,
+    },
     Damaged(PathBuf),
+    /// The file was written by a later release.
+    Newer {
+        path: PathBuf,
+        found: u64,
+    },
 }
 
-/// All that a node must not forget.
+impl std::fmt::Display for Error {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (message, path) = match self {
+            Error::InUse(path) => (Message::new("raft-data-in-use"), path),
+            Error::Missing(path) => (Message::new("raft-data-missing"), path),
+            Error::NotOurs { path, owner } => {
+                (Message::new("raft-data-owner").with("owner", owner), path)
+            }
+            Error::Storage { path, source } => {
+                (Message::new("raft-data-io").with("why", source), path)
+            }
+            Error::Damaged(path) => (Message::new("raft-data-damaged"), path),
+            Error::Newer { path, found } => {
+                (Message::new("file-newer").with("found", found).with("supported", FORMAT), path)
+            }
+        };
+        message.with("path", path.display()).fmt(f)
+    }
+}
+
+/// A node's persistent state.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Saved {
-    /// Whose it is.
+    /// The node that owns this state.
     pub name: NodeName,
     /// How many times the node has started, this time included.
     pub life: u64,
@@ -57,6 +95,12 @@ pub struct Saved {
 }
 
 impl Saved {
+    /// Returns true if the entries follow the snapshot without a gap.
+    fn is_contiguous(&self) -> bool {
+        let base = self.snapshot.as_ref().map_or(0, |snapshot| snapshot.index);
+        self.entries.iter().zip(base + 1..).all(|(entry, index)| entry.index == index)
+    }
+
     fn apply(&mut self, persist: Persist) {
         self.hard_state = persist.hard_state.unwrap_or(std::mem::take(&mut self.hard_state));
         if let Some(snapshot) = persist.snapshot {
@@ -73,14 +117,15 @@ impl Saved {
 
 type Job = (Persist, oneshot::Sender<Result<(), Error>>);
 
-/// The thread that writes.
+/// A handle to the writer thread.
 pub struct Disk {
     jobs: Sender<Job>,
     thread: std::thread::JoinHandle<()>,
 }
 
 impl Disk {
-    /// Opens the storage of node `name` in a directory, or makes it; counts one more life.
+    /// Opens or creates the storage of the node `name`, and increments its start count. Storage in
+    /// an earlier format is converted.
     pub fn open(path: &Path, name: &str) -> Result<(Self, Saved), Error> {
         let (log, saved) = Log::open(path, name)?;
         let (jobs, waiting) = channel();
@@ -89,21 +134,21 @@ impl Disk {
         Ok((Self { jobs, thread: thread.map_err(|e| storage(path, e))? }, saved))
     }
 
-    /// Reads what a node has on its disk.
+    /// Reads a node's stored state without changing it.
     pub fn read(path: &Path) -> Result<Saved, Error> {
         read(path)?.ok_or_else(|| Error::Missing(path.into()))
     }
 
-    /// Ends when all is written.
+    /// Waits for pending writes and releases the directory.
     pub fn close(self) {
         drop(self.jobs);
         let _ = self.thread.join();
     }
 
-    /// Writes, and comes back when it is durable.
+    /// Writes the changes and returns when they are durable.
     ///
     /// # Errors
-    /// See [`Error`]. Then nothing that depends on it may be done.
+    /// If the write fails. The caller must then not carry out any effect that depends on it.
     pub async fn save(&self, persist: Persist) -> Result<(), Error> {
         let (done, wait) = oneshot::channel();
         self.jobs.send((persist, done)).expect("the disk's thread lives as long as the disk");
@@ -117,14 +162,14 @@ fn write_all(mut log: Log, waiting: &Receiver<Job>) {
     }
 }
 
-/// The file, open behind its last record.
+/// The open file. `end` is the offset after its last record.
 struct Log {
     path: PathBuf,
     file: File,
     end: usize,
-    /// Where the zeros that were written ahead end.
-    room: usize,
-    /// On the directory.
+    /// The end of the preallocated zeros.
+    allocated: usize,
+    /// An exclusive lock on the directory.
     _lock: Flock<File>,
 }
 
@@ -141,15 +186,16 @@ impl Log {
         }
         saved.name = name.into();
         saved.life += 1;
-        let (file, end) = begin(path, &saved).map_err(|e| storage(path, e))?;
-        Ok((Self { path: path.into(), file, end, room: end, _lock: lock }, saved))
+        let (file, end) = rewrite(path, &saved).map_err(|e| storage(path, e))?;
+        retire_v1(path, &saved)?;
+        Ok((Self { path: path.into(), file, end, allocated: end, _lock: lock }, saved))
     }
 
     fn write(&mut self, persist: &Persist) -> Result<(), Error> {
         let mut written = self.append(persist);
         if persist.snapshot.is_some() && written.is_ok() {
-            written = begin(&self.path, &Disk::read(&self.path)?).map(|(file, end)| {
-                (self.file, self.end, self.room) = (file, end, end);
+            written = rewrite(&self.path, &Disk::read(&self.path)?).map(|(file, end)| {
+                (self.file, self.end, self.allocated) = (file, end, end);
             });
         }
         written.map_err(|e| storage(&self.path, e))
@@ -158,9 +204,9 @@ impl Log {
     fn append(&mut self, persist: &Persist) -> io::Result<()> {
         let mut bytes = record(persist);
         let end = self.end + bytes.len();
-        if end > self.room {
-            bytes.resize(bytes.len() + ROOM, 0);
-            self.room = end + ROOM;
+        if end > self.allocated {
+            bytes.resize(bytes.len() + PREALLOCATE, 0);
+            self.allocated = end + PREALLOCATE;
         }
         self.file.write_all_at(&bytes, self.end as u64)?;
         self.end = end;
@@ -168,9 +214,10 @@ impl Log {
     }
 }
 
-/// Begins the file anew, in one step: after a crash the old one is there, or the new one.
-fn begin(path: &Path, saved: &Saved) -> io::Result<(File, usize)> {
-    let (bytes, new) = (record(saved), path.join("new"));
+/// Replaces the file atomically: after a crash, either the old file or the new one is there.
+fn rewrite(path: &Path, saved: &Saved) -> io::Result<(File, usize)> {
+    let bytes = [&MAGIC[..], &FORMAT.to_le_bytes(), &record(saved)].concat();
+    let new = path.join("new");
     let file = File::create(&new)?;
     file.write_all_at(&bytes, 0)?;
     file.sync_all()?;
@@ -179,27 +226,81 @@ fn begin(path: &Path, saved: &Saved) -> io::Result<(File, usize)> {
     Ok((file, bytes.len()))
 }
 
-/// What a directory has, if a node was ever there.
+/// Reads the stored state. Returns `None` if no node has used the directory.
 fn read(path: &Path) -> Result<Option<Saved>, Error> {
-    match fs::read(path.join(FILE)) {
-        Ok(bytes) => all_of(&bytes).map(Some).ok_or_else(|| Error::Damaged(path.into())),
-        Err(e) if e.kind() == ErrorKind::NotFound => Ok(None),
-        Err(e) => Err(storage(path, e)),
-    }
+    let file = path.join(FILE);
+    let bytes = match fs::read(&file) {
+        Ok(bytes) => bytes,
+        Err(e) if e.kind() == ErrorKind::NotFound => return read_v1(path),
+        Err(e) => return Err(storage(path, e)),
+    };
+    let records = match bytes.strip_prefix(MAGIC).and_then(<[u8]>::split_first_chunk) {
+        Some((version, records)) => match u64::from_le_bytes(*version) {
+            FORMAT => records,
+            found if found > FORMAT => return Err(Error::Newer { path: file, found }),
+            _ => return Err(Error::Damaged(file)),
+        },
+        None => &bytes[..],
+    };
+    replay(records).filter(Saved::is_contiguous).map(Some).ok_or(Error::Damaged(file))
 }
 
-/// What the records come to. A write that was cut short is the last one: whole records behind it mean that the file was damaged.
-fn all_of(bytes: &[u8]) -> Option<Saved> {
+/// Reads the file of format version 1, if there is one.
+fn read_v1(path: &Path) -> Result<Option<Saved>, Error> {
+    let file = path.join(V1_FILE);
+    let opened = match File::open(&file) {
+        Err(e) if e.kind() == ErrorKind::NotFound => return Ok(None),
+        opened => opened.map_err(|e| storage(path, e))?,
+    };
+    // A running node of that release locks the file, not the directory.
+    if let Err(fs::TryLockError::WouldBlock) = opened.try_lock_shared() {
+        return Err(Error::InUse(path.into()));
+    }
+    let bytes = fs::read(&file).map_err(|e| storage(path, e))?;
+    let saved = legacy::decode(&bytes).map(|legacy::Contents { name, life, state }| {
+        let mut saved = Saved { name, life, ..Saved::default() };
+        saved.apply(state);
+        saved
+    });
+    saved.filter(Saved::is_contiguous).map(Some).ok_or(Error::Damaged(file))
+}
+
+/// Completes a migration by renaming the version 1 file, once `raft.wal` durably holds `saved`.
+///
+/// If the two files differ, a release that ignored the version 1 file has started a second history
+/// in this directory. The node continues that history, and reports the unused file.
+fn retire_v1(path: &Path, saved: &Saved) -> Result<(), Error> {
+    let old = path.join(V1_FILE);
+    let is_same = |v1: &Saved| {
+        (&v1.hard_state, &v1.snapshot, &v1.entries)
+            == (&saved.hard_state, &saved.snapshot, &saved.entries)
+    };
+    let notice = match read_v1(path) {
+        Ok(None) => return Ok(()),
+        Ok(Some(v1)) if is_same(&v1) => {
+            let renamed = fs::rename(&old, path.join(V1_BACKUP));
+            renamed.and_then(|()| File::open(path)?.sync_all()).map_err(|e| storage(path, e))?;
+            Message::new("raft-data-migrated").with("backup", V1_BACKUP)
+        }
+        Ok(Some(_)) | Err(_) => Message::new("raft-data-unused"),
+    };
+    eprintln!("{}: {}", saved.name, notice.with("path", old.display()));
+    Ok(())
+}
+
+/// Replays the records. Only the last one can be incomplete, so a valid record after an invalid one
+/// means that the file is damaged.
+fn replay(bytes: &[u8]) -> Option<Saved> {
     let (first, mut rest) = split(bytes);
     let mut saved: Saved = postcard::from_bytes(first?).ok()?;
-    while let (Some(record), behind) = split(rest) {
+    while let (Some(record), after) = split(rest) {
         saved.apply(postcard::from_bytes(record).ok()?);
-        rest = behind;
+        rest = after;
     }
     split(split(rest).1).0.is_none().then_some(saved)
 }
 
-/// A record as it is written.
+/// Encodes a record with its header.
 fn record(value: &impl Serialize) -> Vec<u8> {
     let mut bytes = postcard::to_extend(value, vec![0; HEAD]).expect("our own types always encode");
     let (length, sum) = ((bytes.len() - HEAD) as u64, xxh64(&bytes[HEAD..], 0));
@@ -208,14 +309,14 @@ fn record(value: &impl Serialize) -> Vec<u8> {
     bytes
 }
 
-/// The first record, if it is whole, and what stands behind it.
+/// Returns the first record, if it is valid, and the bytes after it.
 fn split(bytes: &[u8]) -> (Option<&[u8]>, &[u8]) {
     let Some((head, rest)) = bytes.split_first_chunk::<HEAD>() else { return (None, &[]) };
     let number = |at: usize| u64::from_le_bytes(std::array::from_fn(|i| head[at + i]));
-    let Some((body, behind)) = rest.split_at_checked(number(0) as usize) else {
+    let Some((body, after)) = rest.split_at_checked(number(0) as usize) else {
         return (None, &[]);
     };
-    ((xxh64(body, 0) == number(8)).then_some(body), behind)
+    ((xxh64(body, 0) == number(8)).then_some(body), after)
 }
 
 fn storage(path: &Path, source: io::Error) -> Error {
@@ -233,9 +334,9 @@ mod tests {
         Entry { index, term, payload: Payload::Noop }
     }
 
-    /// The log on disk holds exactly what a persist says: conflicting entries go, those behind a snapshot stay.
+    /// Conflicting entries are removed, and entries after a snapshot are kept.
     #[test]
-    fn a_persist_replaces_what_it_names() {
+    fn a_write_replaces_conflicting_entries() {
         let directory = tempfile::tempdir().expect("a directory");
         let (mut log, _) = Log::open(directory.path(), "n1").expect("a new one");
         let mut terms = |entries, snapshot| {
@@ -256,11 +357,11 @@ mod tests {
         assert_eq!(
             terms(Some((6, vec![entry(6, 5)])), None),
             [5],
-            "the file that was begun anew is written on"
+            "writes continue in the rewritten file"
         );
     }
 
-    /// A directory is one node's, and one process's at a time.
+    /// Only one process can open a directory at a time, and only under the owner's name.
     #[test]
     fn a_directory_belongs_to_one_node() {
         let directory = tempfile::tempdir().expect("a directory");
@@ -279,13 +380,12 @@ mod tests {
         assert!(matches!(Disk::open(directory.path(), "n1"), Err(Error::Damaged(_))));
     }
 
-    /// Something that a node may want written next.
-    fn change(chance: &mut Chance, saved: &Saved, term: u64) -> Persist {
+    /// Returns a random change that is valid for `saved`.
+    fn change(rng: &mut Chance, saved: &Saved, term: u64) -> Persist {
         let last = saved.entries.len() as Index;
-        let from = chance.between(1, last + 1);
-        let entries =
-            (from..from + chance.between(0, 100)).map(|index| entry(index, term)).collect();
-        let voted_for = (chance.between(0, 1) == 1).then(|| "n2".to_owned());
+        let from = rng.between(1, last + 1);
+        let entries = (from..from + rng.between(0, 100)).map(|index| entry(index, term)).collect();
+        let voted_for = (rng.between(0, 1) == 1).then(|| "n2".to_owned());
         Persist {
             hard_state: Some(HardState { current_term: term, voted_for }),
             snapshot: None,
@@ -293,35 +393,37 @@ mod tests {
         }
     }
 
-    /// The power fails while something is written: each sector of the disk is as before, or as it was to become. Then the write is there
-    /// as a whole, or not at all; and what was damaged later is not taken for such an end.
+    /// Simulates a power failure during a write: each sector has either its old or its new content.
+    /// The write must be complete or absent. Damage to an earlier record must be reported, and not
+    /// mistaken for an incomplete write.
     #[test]
-    fn a_write_is_whole_or_not_at_all() {
+    fn a_write_is_atomic_under_power_failure() {
         let directory = tempfile::tempdir().expect("a directory");
         let (mut log, _) = Log::open(directory.path(), "n1").expect("a new one");
-        let (mut chance, mut kept, mut lost) = (Chance::new(7), 0, 0);
+        let (mut rng, mut kept, mut lost) = (Chance::new(7), 0, 0);
         let bytes = || fs::read(directory.path().join(FILE)).expect("it is there");
+        let replay = |file: &[u8]| replay(&file[16..]);
         for term in 1..100 {
-            let (before, begins) = (bytes(), log.end);
-            let old = all_of(&before).expect("readable");
-            log.append(&change(&mut chance, &old, term)).expect("written");
+            let (before, start) = (bytes(), log.end);
+            let old = replay(&before).expect("readable");
+            log.append(&change(&mut rng, &old, term)).expect("written");
             let after = bytes();
-            let new = all_of(&after).expect("readable");
+            let new = replay(&after).expect("readable");
             let mut torn = after.clone();
             for (sector, was) in
                 torn.chunks_mut(512).zip(before.chunks(512).chain(std::iter::repeat(&[0; 512][..])))
             {
-                if chance.between(0, 2) == 0 {
+                if rng.between(0, 2) == 0 {
                     let was = was.iter().copied().chain(std::iter::repeat(0));
                     sector.iter_mut().zip(was).for_each(|(byte, was)| *byte = was);
                 }
             }
-            let found = all_of(&torn).expect("what was written before is there");
+            let found = replay(&torn).expect("what was written before is there");
             assert!(found == old || found == new, "term {term}: {found:?}");
             *if found == new { &mut kept } else { &mut lost } += 1;
             let mut damaged = after.clone();
-            damaged[begins - 1] ^= 1;
-            assert_eq!(all_of(&damaged), None, "term {term}: a record before the last is damaged");
+            damaged[start - 1] ^= 1;
+            assert_eq!(replay(&damaged), None, "term {term}: a record before the last is damaged");
         }
         assert!(kept > 10 && lost > 10, "the power fails early and late: {kept}, {lost}");
     }

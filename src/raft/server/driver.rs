@@ -1,11 +1,11 @@
-//! The loop: what came in goes to the replica, and the effects are carried out in their order.
+//! The main loop. It passes inputs to the replica and carries out the effects in order.
 //!
-//! Each step's effects wait in one place ([`Driver::gather`]) and leave by one way ([`Driver::carry_out`]), so those of a
-//! later step never overtake those of an earlier one. How many steps wait there for each other is a matter of speed: a
-//! turn's, and one fsync serves all; or, for those who watch, a single one.
+//! All effects are queued by `gather` and executed by `carry_out`, so the effects of a later step
+//! never overtake those of an earlier one. Normally all steps of one turn are batched and share an
+//! fsync. In detail mode, each step is carried out separately so that observers can follow it.
 //!
-//! What the effects are carried out with are the driver's [`Io`]: a disk and sockets in a process, their like in the
-//! simulator, which runs this same loop.
+//! The driver does its I/O through [`Io`]. The simulator runs this same loop with a simulated disk
+//! and network.
 
 use std::future::Future;
 
@@ -27,17 +27,18 @@ use crate::world::EventId;
 use crate::world::reporter::Question;
 use crate::world::wire::{Ask, Envelope};
 
-/// How much may wait for the loop.
+/// The capacity of the input queue.
 pub const INBOX: usize = 1024;
-/// A client waits at least so long in wall time, in seconds, and at least two longest election timeouts.
+/// The client timeout in wall-clock seconds. At slow speeds it is extended to twice the longest
+/// election timeout.
 const CLIENT_TIMEOUT: f64 = 3.0;
 
-/// What the driver carries effects out with.
+/// The disk and network that the driver uses.
 pub trait Io {
-    /// Writes, and comes back when it is durable.
+    /// Writes the changes and returns when they are durable.
     fn save(&mut self, persist: Persist) -> impl Future<Output = Result<(), disk::Error>>;
-    /// Sends to another node, or loses it; never waits. Whether it is told to those who watch.
-    fn send(&mut self, envelope: Envelope, told: bool);
+    /// Sends a message without blocking; it may be lost. If `report` is true, observers see it.
+    fn send(&mut self, envelope: Envelope, report: bool);
 }
 
 pub struct Driver<I> {
@@ -46,7 +47,7 @@ pub struct Driver<I> {
     telemetry: Telemetry,
     clock: Clock,
     batches: Batches,
-    /// What the steps so far have asked for and is not carried out yet.
+    /// Effects that have not been carried out yet.
     gathered: Effects,
 }
 
@@ -63,10 +64,10 @@ impl<I: Io> Driver<I> {
         &self.replica
     }
 
-    /// Runs until SIGTERM or SIGINT; gives back its Io.
+    /// Runs until SIGTERM or SIGINT, then returns the `Io`.
     pub async fn run(mut self, mut inbox: mpsc::Receiver<Input>) -> Result<I, Error> {
         let mut stop = [signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?];
-        self.tell(
+        self.report_events(
             None,
             vec![status::booted(self.replica.node()), self.replica.node().describe("boot")],
         );
@@ -90,7 +91,7 @@ impl<I: Io> Driver<I> {
         }
     }
 
-    /// One turn: the ticks that are due, then all that came in.
+    /// Runs one turn: first the ticks that are due, then the inputs.
     pub async fn turn(
         &mut self,
         ticks: u64,
@@ -126,14 +127,15 @@ impl<I: Io> Driver<I> {
         self.carry_out(None).await
     }
 
-    /// Takes the effects of a step. In detail each step is carried out, and told, by itself.
+    /// Queues the effects of a step. In detail mode they are carried out immediately.
     async fn gather(&mut self, cause: Option<EventId>, effects: Effects) -> Result<(), Error> {
         self.gathered.merge(effects);
         if self.telemetry.detail() { self.carry_out(cause).await } else { Ok(()) }
     }
 
-    /// Carries out what was gathered, in the order that [`crate::raft::effects`] gives. Why a leader replicates (a client asked, it
-    /// has won) is told first: it is the cause of the rest.
+    /// Carries out the queued effects in the order of [`crate::raft::effects`]. The events that
+    /// explain why a leader replicates (a client request, a won election) are reported first,
+    /// because they are the cause of the messages.
     async fn carry_out(&mut self, cause: Option<EventId>) -> Result<(), Error> {
         let Effects { replicate, persist, send, apply, readable, answer, mut events } =
             std::mem::take(&mut self.gathered);
@@ -141,40 +143,40 @@ impl<I: Io> Driver<I> {
             apply.is_empty() && readable.is_empty(),
             "a replica applies and reads by itself"
         );
-        let is_why = |event: &&RaftEvent| match event {
+        let is_cause = |event: &&RaftEvent| match event {
             RaftEvent::Asked { .. } => true,
             event => !replicate.is_empty() && !matches!(event, RaftEvent::Appended { .. }),
         };
-        let later = events.split_off(events.iter().take_while(is_why).count());
-        let cause = self.tell(cause, events);
+        let later = events.split_off(events.iter().take_while(is_cause).count());
+        let cause = self.report_events(cause, events);
         self.post(replicate, cause.as_ref());
         if !persist.is_empty() {
             self.io.save(persist).await?;
         }
-        let latest = self.tell(cause, later);
+        let latest = self.report_events(cause, later);
         self.post(send, latest.as_ref());
         answer.into_iter().for_each(|(id, outcome)| self.batches.settle(id, outcome));
         Ok(())
     }
 
-    fn tell(&mut self, cause: Option<EventId>, events: Vec<RaftEvent>) -> Option<EventId> {
+    fn report_events(&mut self, cause: Option<EventId>, events: Vec<RaftEvent>) -> Option<EventId> {
         self.telemetry.tell(&self.clock, cause, events)
     }
 
     fn post(&mut self, messages: Vec<Outgoing>, cause: Option<&EventId>) {
         for Outgoing { to, message } in messages {
-            let (envelope, told) = self.telemetry.envelope(&self.clock, to, &message, cause);
-            self.io.send(envelope, told);
+            let (envelope, report) = self.telemetry.envelope(&self.clock, to, &message, cause);
+            self.io.send(envelope, report);
         }
     }
 
-    /// When the next tick that matters is due: the node's timer; any tick, while clients wait.
+    /// Returns when to wake up: at the node's next timer, or at the next tick if clients wait.
     fn next_wake(&mut self) -> Option<Instant> {
         let ticks = if self.replica.waiting() > 0 { 1 } else { self.replica.node().ticks_left() };
         self.clock.after(ticks)
     }
 
-    /// Answers the keeper, when all that came before the question is done.
+    /// Answers a request from the keeper, after carrying out all earlier effects.
     async fn answer_question(&mut self, question: Question) -> Result<(), Error> {
         self.carry_out(None).await?;
         let mut result = Ok(serde_json::Value::Null);
@@ -182,12 +184,12 @@ impl<I: Io> Driver<I> {
             Ask::Speed(speed) if *speed > 0.0 && speed.is_finite() => {
                 self.clock.set_speed(*speed);
                 self.set_client_timeout();
-                self.tell_timer();
+                self.report_timer();
             }
             Ask::Speed(speed) => result = Err(format!("a clock cannot run at speed {speed}")),
             Ask::Freeze(frozen) => {
                 self.clock.freeze(*frozen);
-                self.tell_timer();
+                self.report_timer();
             }
             ask @ (Ask::Tick(command) | Ask::Timer(command)) if self.clock.is_frozen() => {
                 let ticks =
@@ -198,12 +200,14 @@ impl<I: Io> Driver<I> {
                 }
                 self.carry_out(command.clone()).await?;
             }
-            Ask::Tick(_) | Ask::Timer(_) => result = Err("the clock runs; freeze it first".into()),
+            Ask::Tick(_) | Ask::Timer(_) => {
+                result = Err("the clock is running; freeze it first".into())
+            }
             Ask::Detail(wanted) => {
                 self.telemetry.want_detail(*wanted);
                 self.set_detail(*wanted);
             }
-            Ask::Route { .. } => unreachable!("the way of messages is the peers' matter"),
+            Ask::Route { .. } => unreachable!("the peer connections handle routing"),
             Ask::Words(words) => result = status::answer(&self.replica, words),
         }
         question.answer(result);
@@ -215,19 +219,19 @@ impl<I: Io> Driver<I> {
         self.replica.set_client_timeout(wall.max(2 * ELECTION_TIMEOUT.end()));
     }
 
-    /// Begins or ends to tell each small thing. Whoever begins to watch is first told how things stand.
+    /// Turns detail mode on or off. When it is turned on, the current state is reported first.
     fn set_detail(&mut self, detail: bool) {
         if self.telemetry.set_detail(detail) {
             self.replica.watch(detail);
             if detail {
                 self.telemetry.report(status::standing(self.replica.node()));
-                self.tell_timer();
+                self.report_timer();
             }
         }
     }
 
-    /// Tells those who watch how long the election timer still runs.
-    fn tell_timer(&mut self) {
+    /// Reports the time left on the election timer to observers.
+    fn report_timer(&mut self) {
         let node = self.replica.node();
         if self.telemetry.detail() && node.role() != Role::Leader {
             let timeout_us = self.clock.wall_us(node.ticks_left() * crate::raft::node::TICK_US);

@@ -1,4 +1,4 @@
-//! What can come into the driver's loop.
+//! The inputs of the driver's loop.
 
 use tokio::sync::oneshot;
 
@@ -8,16 +8,16 @@ use crate::raft::message::{ClientId, ClientRequest, Message};
 use crate::world::reporter::Question;
 use crate::world::wire::Envelope;
 
-/// What a client is told of one request.
+/// The result of one client request.
 pub type Outcome = Result<Reply, Unanswered>;
 
 pub enum Input {
-    /// A message of another node, and the envelope that it came in.
+    /// A message from another node, with its envelope.
     Message(Envelope, Message),
-    /// A client asks; the outcomes are wanted in the order of the requests.
+    /// A batch of client requests. The results are sent back in the same order.
     Requests(Vec<ClientRequest>, oneshot::Sender<Vec<Outcome>>),
     Gone(ClientId),
-    /// A client wants INFO.
+    /// A client sent INFO.
     Info(oneshot::Sender<String>),
     Question(Question),
 }

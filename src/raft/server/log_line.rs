@@ -1,14 +1,14 @@
-//! What a person reads of a node on its stderr: one line for each thing that matters, in the words of the paper.
+//! The lines that a node writes to stderr: one per significant event, in the paper's terms.
 
 use crate::raft::event::RaftEvent;
 
-/// An event as a line, without the node's name; nothing for what would only be noise.
+/// Formats an event, without the node's name. Returns `None` for events that would only be noise.
 pub fn line(event: &RaftEvent) -> Option<String> {
     let reason = |why: &str| why.replace('_', " ");
     Some(match event {
         RaftEvent::Booted { term, log, nodes, .. } => {
             format!(
-                "up in term {term}, last log index {}, one of {}",
+                "started in term {term}, last log index {}, cluster {}",
                 log.last().map_or(0, |e| e.index),
                 nodes.join(", ")
             )
@@ -35,7 +35,7 @@ pub fn line(event: &RaftEvent) -> Option<String> {
         }
         RaftEvent::Refused { leader, prev_index, hint } => {
             format!(
-                "refuses entries of {leader}: its log has no match at {prev_index}; {leader} may try {hint}"
+                "rejects entries from {leader}: no match at index {prev_index}, retry at {hint}"
             )
         }
         RaftEvent::Committed { index } => format!("entries up to {index} are committed"),
@@ -43,9 +43,9 @@ pub fn line(event: &RaftEvent) -> Option<String> {
             format!("a snapshot replaces the log up to {index} (term {term})")
         }
         RaftEvent::Asked { request, text, forwarded_to: Some(leader) } => {
-            format!("client {request} asks {text}; forwarded to {leader}")
+            format!("client {request} requests {text}; forwarded to {leader}")
         }
-        RaftEvent::Asked { request, text, .. } => format!("client {request} asks {text}"),
+        RaftEvent::Asked { request, text, .. } => format!("client {request} requests {text}"),
         RaftEvent::Answered { request, text } => format!("answers client {request}: {text}"),
         RaftEvent::Votes { .. }
         | RaftEvent::Timer { .. }

@@ -1,26 +1,32 @@
-//! # The role `node`: a process around a replica
+//! # The `node` process
 //!
-//! The driver of [`Replica`](super::replica::Replica): it brings in what happens (a message, the passing of time, a client's
-//! request) and carries out the effects in their order. It decides nothing.
+//! This module drives a [`Replica`]. It feeds in messages, ticks and client requests, and carries
+//! out the resulting effects in order. It makes no protocol decisions.
 //!
-//! * [`disk`]: stable storage, one file; a thread of its own does the fsync while the sockets go on reading, and what
-//!   comes in meanwhile is one step together (group commit);
-//! * [`peers`]: the sockets between nodes; each node dials each other for what it sends. A peer that is down or hangs costs
-//!   the messages to it, never time;
-//! * [`clients`]: the client port, which speaks Redis's protocol;
-//! * [`clock`]: ticks at the speed of the world, and its freeze;
-//! * [`driver`]: the loop;
-//! * [`telemetry`]: what it reports: [`log_line`]s on stderr, events to the keeper; [`status`]: its state for those who ask.
+//! * [`disk`]: stable storage in one file. A separate thread does the fsync while the sockets are
+//!   still being read, and inputs that arrive meanwhile share the next fsync (group commit).
+//! * `legacy`: reads the storage format of the first release.
+//! * `peers`: connections between nodes. A peer that is down or hangs loses its messages, but never
+//!   blocks this node.
+//! * [`clients`]: the client port. `resp` is its wire format, and `connection` handles the commands
+//!   that do not reach the state machine.
+//! * [`clock`]: produces ticks at the world's speed, and can be frozen.
+//! * [`driver`]: the main loop.
+//! * [`telemetry`]: writes log lines to stderr and sends events to the keeper.
+//! * [`status`]: answers queries about the node's state.
 //!
-//! One thread runs all of it but the fsync: five nodes on a laptop shall be nothing.
+//! Everything except the fsync runs on one thread, so that five nodes are cheap on a laptop.
 
 pub mod clients;
 pub mod clock;
+mod connection;
 pub mod disk;
 pub mod driver;
 mod input;
+mod legacy;
 mod log_line;
 mod peers;
+pub(crate) mod resp;
 pub mod status;
 pub mod telemetry;
 
@@ -36,23 +42,24 @@ use super::event::NodeName;
 use super::log::Log;
 use super::node::{Config, Node};
 use super::replica::{BadSnapshot, Replica};
+use crate::i18n::Message;
 use crate::world::Reporter;
 use crate::world::reporter::{Introduction, Question};
 use crate::world::wire::{self, Ask, Envelope};
 
-/// How to run a node.
+/// The settings of a node.
 #[derive(Debug, Clone)]
 pub struct Options {
     pub name: NodeName,
-    /// The address of both its ports.
+    /// The IP address on which both ports listen.
     pub bind: IpAddr,
     pub client_port: u16,
     pub peer_port: u16,
     pub peers: BTreeMap<NodeName, SocketAddr>,
-    /// The directory of its stable storage; made if it does not exist.
+    /// The directory for stable storage. It is created if it does not exist.
     pub data: PathBuf,
     pub seed: u64,
-    /// Speed of its clock: 1 is the paper's time.
+    /// The clock speed, where 1 gives the paper's timings.
     pub speed: f64,
     pub frozen: bool,
 }
@@ -64,7 +71,7 @@ pub enum Error {
     Disk(#[from] disk::Error),
     #[error(transparent)]
     Snapshot(#[from] BadSnapshot),
-    #[error("cannot listen on {address}: {source}; is another node running there?")]
+    #[error("{}", Message::new("raft-listen").with("address", .address).with("why", .source))]
     Listen { address: SocketAddr, source: std::io::Error },
     #[error("{0}")]
     Io(#[from] std::io::Error),
@@ -73,7 +80,7 @@ pub enum Error {
 /// Runs a node until SIGTERM or SIGINT.
 pub fn run(options: Options) -> Result<(), Error> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    // As a task among the others: a main future would have the runtime look twice for each message.
+    // Run as a spawned task: with a `block_on` future, the runtime polls twice per message.
     runtime.block_on(async { tokio::spawn(serve(options)).await.expect("a node does not panic") })
 }
 
@@ -99,7 +106,7 @@ async fn serve(options: Options) -> Result<(), Error> {
     Ok(())
 }
 
-/// A disk and sockets.
+/// The real disk and sockets.
 struct Io {
     disk: disk::Disk,
     peers: peers::Peers,
@@ -110,8 +117,8 @@ impl driver::Io for Io {
         self.disk.save(persist).await
     }
 
-    fn send(&mut self, envelope: Envelope, told: bool) {
-        self.peers.send(envelope, told);
+    fn send(&mut self, envelope: Envelope, report: bool) {
+        self.peers.send(envelope, report);
     }
 }
 
@@ -129,13 +136,13 @@ fn node(options: &Options, saved: disk::Saved) -> Node {
     Node::new(config, saved.hard_state, saved.snapshot, Log::new(base, saved.entries))
 }
 
-/// The first client session of this life of this node: see [`super::message::ClientId`]. 8 bits tell the node, 24 its life.
+/// Returns the first session id for this run of the node. See [`super::message::ClientId`].
 fn first_session(options: &Options, life: u64) -> u64 {
     let rank = options.peers.keys().filter(|peer| **peer < options.name).count() as u64;
     ((rank & 0xFF) << 24 | (life & 0xFF_FFFF)) << 32
 }
 
-/// The line to the keeper. What it asks about the way of messages is the peers' matter, all else the driver's.
+/// Connects to the keeper. Routing requests go to the peer connections, all others to the driver.
 fn reporter(
     options: &Options,
     inbox: &mpsc::Sender<driver::Input>,

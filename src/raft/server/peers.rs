@@ -1,11 +1,13 @@
-//! The sockets between nodes.
+//! The connections between nodes.
 //!
-//! Each node dials each other node for what it has to say, so a connection carries messages one way: first a
-//! [`Dial`] (who calls whom), then [`Envelope`]s. A [`Peer`] is a task with a bounded queue: what does not fit, or cannot be
-//! sent because the other is down, is dropped, for Raft expects messages to be lost; it never waits in the node's way.
+//! Each node opens its own connection to every other node, so a connection carries messages in one
+//! direction: first a [`Dial`] that names both ends, then [`Envelope`]s. Each peer has a task with
+//! a bounded queue. A message is dropped if the queue is full or the peer is down. Raft tolerates
+//! lost messages, and this way a peer never blocks the node.
 //!
-//! Messages go straight to the peer, or by the keeper's link switch while there is a need for it. The switch tells those who
-//! watch what passes; of what goes straight, the line tells the same.
+//! Messages go directly to the peer, or through the keeper's link switch when the keeper requests
+//! that. The switch reports the messages that pass through it. For a direct connection, this module
+//! reports the same events.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -31,21 +33,21 @@ use crate::world::reporter::Question;
 use crate::world::wire::{self, Ask, Dial, Envelope};
 use crate::world::{EventId, Reporter, What, event};
 
-/// At most so many bytes wait for a peer.
+/// The maximum number of bytes queued for one peer.
 const QUEUE: usize = 16 << 20;
-/// A peer that takes nothing for so long hangs: the connection is given up.
+/// The connection is closed if a write to the peer takes longer than this.
 const HUNG: Duration = Duration::from_secs(2);
-/// A dial takes no longer.
+/// The timeout for connecting.
 const DIAL: Duration = Duration::from_millis(500);
-/// The pause after a failed dial, at first and at most: a node that comes back must hear from the leader before its election
-/// timer ends.
+/// The initial and maximum delay after a failed connection attempt. The maximum is short because a
+/// restarted node must hear from the leader before its election timeout.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(50));
 const _: () = assert!(
     PAUSE.1.as_micros() + (HEARTBEAT * TICK_US) as u128
         <= (*ELECTION_TIMEOUT.start() * TICK_US) as u128 * 2 / 3
 );
 
-/// Where to say something to the other nodes.
+/// The send queues to the other nodes.
 #[derive(Clone)]
 pub struct Peers(Arc<BTreeMap<NodeName, Peer>>);
 
@@ -55,13 +57,13 @@ struct Peer {
 }
 
 enum Post {
-    /// A message, and what those who watch are told of it.
-    Frame(Bytes, Option<Told>),
-    /// Another way from now on. The question is answered when the last line lets go of it.
+    /// An encoded message, with its description if observers should see it.
+    Frame(Bytes, Option<Report>),
+    /// A change of route. The keeper gets its answer when the last peer task drops the `Routed`.
     Route(Option<SocketAddr>, Arc<Routed>),
 }
 
-type Told = (event::Message, Option<EventId>);
+type Report = (event::Message, Option<EventId>);
 
 struct Routed(Option<Question>);
 
@@ -72,7 +74,7 @@ impl Drop for Routed {
 }
 
 impl Peers {
-    /// Tasks for all peers, which are dialled when there is something to say.
+    /// Spawns a task for each peer. A task connects when it has its first message to send.
     pub fn new(
         name: &str,
         addresses: &BTreeMap<NodeName, SocketAddr>,
@@ -82,25 +84,28 @@ impl Peers {
             let (posts, queue) = mpsc::unbounded_channel();
             let waiting = Arc::new(AtomicUsize::new(0));
             let dial = Dial { from: name.into(), to: peer.clone() };
-            tokio::spawn(Line::new(dial, *address, waiting.clone(), reporter.clone()).run(queue));
+            tokio::spawn(
+                PeerLink::new(dial, *address, waiting.clone(), reporter.clone()).run(queue),
+            );
             (peer.clone(), Peer { posts, waiting })
         };
         Self(Arc::new(addresses.iter().map(start).collect()))
     }
 
-    /// Queues an envelope to its receiver; drops it if too much waits there. `told`: those who watch hear of it.
-    pub fn send(&self, envelope: Envelope, told: bool) {
+    /// Queues a message, or drops it if the queue is full. If `report` is true, observers see it.
+    pub fn send(&self, envelope: Envelope, report: bool) {
         let Some(peer) = self.0.get(&envelope.to) else { return };
         let frame = frame(&envelope);
         if peer.waiting.load(Relaxed) + frame.len() <= QUEUE {
             peer.waiting.fetch_add(frame.len(), Relaxed);
             let Envelope { id, from, to, kind, note, cause, .. } = envelope;
-            let told = told.then_some((event::Message { id, from, to, kind, note }, cause));
-            let _ = peer.posts.send(Post::Frame(frame, told));
+            let report = report.then_some((event::Message { id, from, to, kind, note }, cause));
+            let _ = peer.posts.send(Post::Frame(frame, report));
         }
     }
 
-    /// Takes the keeper's word on how to reach whom (`*`: everybody). It is answered when nothing more goes the old way.
+    /// Applies the keeper's routing requests (`*` means all peers). Each request is answered once
+    /// no more messages use the old route.
     pub async fn follow(self, mut routes: mpsc::Receiver<Question>) {
         while let Some(question) = routes.recv().await {
             let Ask::Route { to, via } = question.ask.clone() else { continue };
@@ -112,14 +117,14 @@ impl Peers {
     }
 }
 
-/// A value as a frame with its length.
+/// Encodes a value as a length-prefixed frame.
 fn frame<T: serde::Serialize>(value: &T) -> Bytes {
     let mut frame = Vec::with_capacity(256);
     wire::write_frame(&mut frame, value).expect("a frame of less than 4 GiB, to memory");
     frame.into()
 }
 
-struct Line {
+struct PeerLink {
     dial: Dial,
     direct: SocketAddr,
     via: Option<SocketAddr>,
@@ -130,7 +135,7 @@ struct Line {
     pause: Duration,
 }
 
-impl Line {
+impl PeerLink {
     fn new(dial: Dial, direct: SocketAddr, waiting: Arc<AtomicUsize>, reporter: Reporter) -> Self {
         Self {
             dial,
@@ -147,34 +152,34 @@ impl Line {
     async fn run(mut self, mut queue: mpsc::UnboundedReceiver<Post>) {
         let mut posts = Vec::new();
         while queue.recv_many(&mut posts, 64).await > 0 {
-            let (mut bytes, mut told) = (Vec::new(), Vec::new());
+            let (mut bytes, mut report) = (Vec::new(), Vec::new());
             for post in posts.drain(..) {
                 match post {
                     Post::Frame(frame, note) => {
                         bytes.extend_from_slice(&frame);
-                        told.extend(note);
+                        report.extend(note);
                     }
                     Post::Route(via, routed) => {
-                        self.deliver(std::mem::take(&mut bytes), std::mem::take(&mut told)).await;
+                        self.deliver(std::mem::take(&mut bytes), std::mem::take(&mut report)).await;
                         self.reroute(via).await;
                         drop(routed);
                     }
                 }
             }
-            self.deliver(bytes, told).await;
+            self.deliver(bytes, report).await;
         }
     }
 
-    /// Writes messages, and tells of them what the switch would.
-    async fn deliver(&mut self, bytes: Vec<u8>, mut told: Vec<Told>) {
+    /// Writes messages, and reports the same events for them as the link switch would.
+    async fn deliver(&mut self, bytes: Vec<u8>, mut report: Vec<Report>) {
         if self.via.is_some() {
-            told.clear();
+            report.clear();
         }
-        for (message, cause) in &told {
+        for (message, cause) in &report {
             self.reporter.report(cause.clone(), What::Link(Link::Sent(message.clone())));
         }
         let arrived = self.write(bytes).await;
-        for (event::Message { id, .. }, _) in told {
+        for (event::Message { id, .. }, _) in report {
             let end = if arrived {
                 Link::Delivered { id: id.clone() }
             } else {
@@ -184,13 +189,13 @@ impl Line {
         }
     }
 
-    /// Writes whole frames, or drops them: if the peer is down, or hangs. Says which.
+    /// Writes whole frames. Returns false if they were dropped because the peer is down or hangs.
     async fn write(&mut self, bytes: Vec<u8>) -> bool {
         if bytes.is_empty() {
             return true;
         }
         self.waiting.fetch_sub(bytes.len(), Relaxed);
-        self.notice_end();
+        self.detect_close();
         if self.stream.is_none() {
             self.connect().await;
         }
@@ -202,9 +207,11 @@ impl Line {
         written
     }
 
-    /// A peer never says anything on this connection; if it can be read, it has ended.
-    fn notice_end(&mut self) {
-        let ended = |stream: &TcpStream| !matches!(stream.try_read(&mut [0; 1]), Err(e) if e.kind() == std::io::ErrorKind::WouldBlock);
+    /// Detects a closed connection. The peer never writes to it, so readable means closed.
+    fn detect_close(&mut self) {
+        let ended = |stream: &TcpStream| {
+            !stream.try_read(&mut [0; 1]).is_err_and(|e| e.kind() == std::io::ErrorKind::WouldBlock)
+        };
         if self.stream.as_ref().is_some_and(ended) {
             self.stream = None;
         }
@@ -230,7 +237,8 @@ impl Line {
         Ok(stream)
     }
 
-    /// Ends the old connection in order (the peer has read everything when it closes its side), then takes the new way.
+    /// Switches to a new route. The old connection is shut down first, and the peer closes its side
+    /// once it has read everything, so messages stay in order.
     async fn reroute(&mut self, via: Option<SocketAddr>) {
         if self.via == via {
             return;
@@ -244,7 +252,7 @@ impl Line {
     }
 }
 
-/// Takes connections of the other nodes, and brings their messages to the inbox.
+/// Accepts connections from the other nodes and passes their messages to the driver.
 pub async fn accept(
     listener: TcpListener,
     name: NodeName,
@@ -278,7 +286,7 @@ async fn receive(
     let Some(first) = frames.next().await else { return Ok(()) };
     let dial: Dial = wire::decode(&first?)?;
     if dial.to != name {
-        return Err(std::io::Error::other(format!("it is for {}, this is {name}", dial.to)));
+        return Err(std::io::Error::other(format!("addressed to {}, but this is {name}", dial.to)));
     }
     while let Some(frame) = frames.next().await {
         let frame = match frame {

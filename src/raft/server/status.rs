@@ -1,5 +1,5 @@
-//! A node's state for those who ask, as JSON (`lab log n1 --json`, `lab status --json`, `terrarium node --show-log`), and for
-//! those who begin to watch, as events.
+//! A node's state as JSON (`lab log n1 --json`, `lab status --json`, `terrarium node --show-log`),
+//! and as events for a new observer.
 
 use serde_json::{Value, json};
 
@@ -9,18 +9,16 @@ use crate::raft::message::Entry;
 use crate::raft::node::Node;
 use crate::raft::replica::Replica;
 
-/// Answers a question in words.
+/// Answers the keeper's `log` or `status` query.
 pub fn answer(replica: &Replica, words: &[String]) -> Result<Value, String> {
     match &words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["log"] => Ok(log(replica)),
         ["status"] => Ok(status(replica)),
-        _ => {
-            Err(format!("a node does not understand `{}`; it knows: log, status", words.join(" ")))
-        }
+        _ => Err(format!("unknown query `{}`; a node answers `log` and `status`", words.join(" "))),
     }
 }
 
-/// How a node begins.
+/// Returns the event that describes the node at startup.
 pub fn booted(node: &Node) -> RaftEvent {
     let mut nodes: Vec<NodeName> = node.peers().to_vec();
     nodes.push(node.name().clone());
@@ -31,7 +29,7 @@ pub fn booted(node: &Node) -> RaftEvent {
     RaftEvent::Booted { term, voted_for, applied, log, nodes }
 }
 
-/// How things stand with a node.
+/// Returns events that describe the node's current state.
 pub fn standing(node: &Node) -> Vec<RaftEvent> {
     let mut now = vec![node.describe("watched")];
     let entries = tail(node);
@@ -53,7 +51,7 @@ fn tail(node: &Node) -> Vec<EntryView> {
     log.range(from, log.last_index()).map(Entry::view).collect()
 }
 
-/// The log of a running node: of what its core holds, all is on disk before anybody hears of it.
+/// Returns a running node's log. The driver persists before it answers, so this matches the disk.
 fn log(replica: &Replica) -> Value {
     let node = replica.node();
     let state = node.hard_state();
@@ -61,8 +59,8 @@ fn log(replica: &Replica) -> Value {
     render(node.name(), (state.current_term, state.voted_for), indexes, node.log().iter())
 }
 
-/// The log of a node that does not run. commitIndex and lastApplied are volatile (Figure 2): of them only the snapshot's
-/// index is left.
+/// Returns a stopped node's log. commitIndex and lastApplied are volatile (Figure 2), so both are
+/// reported as the snapshot's index.
 pub fn saved_log(saved: &Saved) -> Value {
     let base = saved.snapshot.as_ref().map_or(0, |s| s.index);
     let state = (saved.hard_state.current_term, saved.hard_state.voted_for.clone());
@@ -77,12 +75,12 @@ fn render<'a>(
 ) -> Value {
     let entries: Vec<Value> = entries.map(|entry| json!(entry.view())).collect();
     json!({
-        "node": name, "term": term, "voted_for": voted_for, "commit": commit, "applied": applied, "snapshot": snapshot,
-        "entries": entries,
+        "node": name, "term": term, "voted_for": voted_for, "commit": commit, "applied": applied,
+        "snapshot": snapshot, "entries": entries,
     })
 }
 
-/// What a running node is and knows.
+/// Returns a running node's role, term, indexes and follower progress.
 fn status(replica: &Replica) -> Value {
     let node = replica.node();
     let progress = node.progress().into_iter().flatten();
@@ -90,9 +88,11 @@ fn status(replica: &Replica) -> Value {
         .map(|(peer, p)| (peer.clone(), json!({ "next": p.next_index, "match": p.match_index })))
         .collect();
     json!({
-        "name": node.name(), "role": node.role(), "term": node.term(), "voted_for": node.hard_state().voted_for,
+        "name": node.name(), "role": node.role(), "term": node.term(),
+        "voted_for": node.hard_state().voted_for,
         "leader": node.leader(), "commit": node.commit_index(), "applied": node.last_applied(),
-        "last_index": node.log().last_index(), "last_term": node.log().last_term(), "snapshot": node.log().base().0,
+        "last_index": node.log().last_index(), "last_term": node.log().last_term(),
+        "snapshot": node.log().base().0,
         "followers": followers, "waiting": replica.waiting(),
     })
 }
@@ -103,7 +103,8 @@ pub fn info(replica: &Replica) -> String {
     let role = format!("{:?}", node.role()).to_lowercase();
     let leader = node.leader().map_or("", String::as_str);
     format!(
-        "# Server\r\nterrarium_version:{}\r\n# Raft\r\nname:{}\r\nrole:{role}\r\nterm:{}\r\nleader:{leader}\r\ncommit_index:{}\r\n\
+        "# Server\r\nterrarium_version:{}\r\n# Raft\r\nname:{}\r\nrole:{role}\r\n\
+         term:{}\r\nleader:{leader}\r\ncommit_index:{}\r\n\
          last_applied:{}\r\nlast_index:{}\r\nsnapshot_index:{}\r\n",
         env!("CARGO_PKG_VERSION"),
         node.name(),

@@ -1,11 +1,13 @@
-//! What a node tells of itself: events for the keeper, lines on stderr.
+//! A node's reporting: events for the keeper, and lines on stderr.
 //!
-//! Watching must not change what is watched. In *detail* each message and each small thing is an event, and each step is
-//! carried out by itself. So it is only while somebody watches and can follow: when more than [`FOLLOWED`] things come in
-//! within a [`MOMENT`], changes of state are all that is told, until it is calm again.
+//! Observing a node must not change its behaviour. In *detail mode*, every message and every small
+//! change is an event, and each step is carried out separately. This mode is on only while someone
+//! is watching and the load is low. If more than 50 inputs arrive within 100 ms, only state changes
+//! are reported until the load drops.
 //!
-//! At full speed nobody could follow heartbeats, and a quiet cluster is to cost next to nothing: what a node says to another
-//! is told when the words are new, and timers, which each heartbeat sets back, are not.
+//! At full speed, heartbeats are too frequent to follow, and an idle cluster should cost almost
+//! nothing. A message is then reported only if it differs from the previous one of its kind, and
+//! timer resets are not reported.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -19,65 +21,65 @@ use crate::raft::message::Message;
 use crate::world::wire::Envelope;
 use crate::world::{EventId, Reporter, What};
 
-const MOMENT: Duration = Duration::from_millis(100);
-const FOLLOWED: usize = 50;
+const WINDOW: Duration = Duration::from_millis(100);
+const MAX_INPUTS: usize = 50;
 
 pub struct Telemetry {
     name: NodeName,
     reporter: Reporter,
-    /// What it has to tell the others of itself: the cause of what it sends unasked.
-    news: Option<EventId>,
-    /// Whether each small thing is told now, and whether somebody wants that.
+    /// The latest state change or commit. It is recorded as the cause of unprompted messages.
+    last_change: Option<EventId>,
+    /// Whether detail mode is on, and whether an observer has requested it.
     detail: bool,
     wanted: bool,
-    /// When the present moment began, what came in since, and whether the last one was too full.
-    moment: (Instant, usize, bool),
-    /// The last words of each kind to each other node.
-    said: BTreeMap<(NodeName, &'static str), String>,
+    /// The start of the current window, its input count, and whether the previous one overflowed.
+    window: (Instant, usize, bool),
+    /// The description of the last message of each kind sent to each peer.
+    last_sent: BTreeMap<(NodeName, &'static str), String>,
 }
 
 impl Telemetry {
-    /// The telemetry of node `name`, to the keeper that the reporter knows.
+    /// Creates the telemetry for the node `name`.
     pub fn new(name: &str, reporter: Reporter) -> Self {
-        let (name, news, detail, wanted) = (name.into(), None, false, false);
+        let (name, last_change, detail, wanted) = (name.into(), None, false, false);
         Self {
             name,
             reporter,
-            news,
+            last_change,
             detail,
             wanted,
-            moment: (Instant::now(), 0, false),
-            said: BTreeMap::new(),
+            window: (Instant::now(), 0, false),
+            last_sent: BTreeMap::new(),
         }
     }
 
-    /// Whether each small thing is told.
+    /// Returns true in detail mode.
     pub fn detail(&self) -> bool {
         self.detail
     }
 
-    /// Somebody watches, or nobody does any more.
+    /// Records whether an observer wants detail mode.
     pub fn want_detail(&mut self, wanted: bool) {
         self.wanted = wanted;
     }
 
-    /// Begins or ends to tell each small thing. Says whether that is new.
+    /// Turns detail mode on or off. Returns true if the mode changed.
     pub fn set_detail(&mut self, detail: bool) -> bool {
         std::mem::replace(&mut self.detail, detail) != detail
     }
 
-    /// So many things came in: can whoever watches follow?
+    /// Counts new inputs. Returns true if detail mode is wanted and the load is low enough for it.
     pub fn follows(&mut self, inputs: usize) -> bool {
-        let (began, count, _) = self.moment;
+        let (began, count, _) = self.window;
         let age = began.elapsed();
-        if age >= MOMENT {
-            self.moment = (Instant::now(), 0, count > FOLLOWED && age < 2 * MOMENT);
+        if age >= WINDOW {
+            self.window = (Instant::now(), 0, count > MAX_INPUTS && age < 2 * WINDOW);
         }
-        self.moment.1 += inputs;
-        self.wanted && self.moment.1 <= FOLLOWED && !self.moment.2
+        self.window.1 += inputs;
+        self.wanted && self.window.1 <= MAX_INPUTS && !self.window.2
     }
 
-    /// An envelope around a message, and whether those who watch are told.
+    /// Wraps a message in an envelope. Also returns whether to report it to observers.
     pub fn envelope(
         &mut self,
         clock: &Clock,
@@ -86,22 +88,23 @@ impl Telemetry {
         cause: Option<&EventId>,
     ) -> (Envelope, bool) {
         let note = if self.detail { message.to_string() } else { String::new() };
-        let last = self.said.insert((to.clone(), message.kind()), note.clone());
-        let told = self.detail && (last.as_ref() != Some(&note) || !clock.is_full());
+        let last = self.last_sent.insert((to.clone(), message.kind()), note.clone());
+        let report = self.detail && (last.as_ref() != Some(&note) || !clock.is_full());
         let envelope = Envelope {
             id: self.reporter.next_id(),
             from: self.name.clone(),
             to,
-            cause: cause.or(self.news.as_ref()).cloned(),
+            cause: cause.or(self.last_change.as_ref()).cloned(),
             kind: message.kind().into(),
             note,
             body: postcard::to_stdvec(message).expect("our own types always encode").into(),
         };
-        (envelope, told)
+        (envelope, report)
     }
 
-    /// Tells what happened in one step. What has no cause yet (a timer rang, a client asked) is the cause of what follows, and so
-    /// are the votes of whom they make leader. Gives the latest event, which may cause a message.
+    /// Reports the events of one step. If the step has no cause (a timer fired, a client sent a
+    /// request), its first event becomes the cause of the others. A counted vote is the cause of
+    /// the events after it. Returns the last event, which is the cause of any message sent next.
     pub fn tell(
         &mut self,
         clock: &Clock,
@@ -118,16 +121,16 @@ impl Telemetry {
                 self.report(if clock.is_full() { vec![] } else { vec![event] });
                 continue;
             }
-            let is_news = matches!(event, RaftEvent::State { .. } | RaftEvent::Committed { .. });
+            let is_change = matches!(event, RaftEvent::State { .. } | RaftEvent::Committed { .. });
             let is_vote = matches!(event, RaftEvent::Votes { .. });
             latest = Some(self.reporter.report(cause.clone(), What::Raft(event)));
-            self.news = if is_news { latest.clone() } else { self.news.take() };
+            self.last_change = if is_change { latest.clone() } else { self.last_change.take() };
             cause = if is_vote { latest.clone() } else { cause.or_else(|| latest.clone()) };
         }
         latest
     }
 
-    /// Tells those who watch alone.
+    /// Sends events to the keeper without writing them to stderr.
     pub fn report(&self, events: Vec<RaftEvent>) {
         for event in events {
             self.reporter.report(None, What::Raft(event));

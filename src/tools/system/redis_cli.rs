@@ -1,14 +1,15 @@
-//! `redis-cli` inside a world: a client of the Raft nodes, by the name and with the answers that people know.
+//! The `redis-cli` command inside a world: a client for the Raft nodes.
 //!
-//! It stands in for the real one, so that the labs' commands work on a machine without Redis and say the same on every
-//! machine. One connection, one request at a time: what it waits for is the node's answer and nothing else.
+//! It replaces the real program, so that the labs work without Redis installed and print the same
+//! output on every machine. It uses one connection and sends one request at a time.
 //!
-//! Left out: what a store of a few keys has no use for (subscriptions, clusters, scans, statistics), line editing.
+//! Not supported: subscriptions, cluster mode, scans, statistics and line editing.
 
 use std::ffi::OsString;
 use std::io::{BufRead, IsTerminal, Read, Write, stdin, stdout};
 use std::net::TcpStream;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use bytes::BytesMut;
 use clap::Parser;
@@ -16,43 +17,58 @@ use redis_protocol::resp2::decode::decode_bytes_mut;
 use redis_protocol::resp2::encode::extend_encode;
 use redis_protocol::resp2::types::BytesFrame as Reply;
 
+use crate::raft::effects::Unanswered;
+use crate::raft::server::resp::split_words;
 use crate::tools::lab::waiting;
-use crate::tools::output::{say, texts, told};
+use crate::tools::output::{say, told};
 
 #[derive(Parser, Debug)]
 #[command(
     name = "redis-cli",
-    about = "Ask a Raft node: redis-cli -h n1 SET x 5",
+    about = "Send a command to a Raft node: redis-cli -h n1 SET x 5",
     disable_help_flag = true
 )]
 struct Cli {
-    /// The node
+    /// Name or address of the node
     #[arg(short = 'h', value_name = "HOST", default_value = "127.0.0.1")]
     host: String,
-    /// Its client port
+    /// Client port of the node
     #[arg(short, value_name = "PORT", default_value_t = 6379)]
     port: u16,
-    /// Taken for the sake of habit: any node answers for the cluster
+    /// Accepted and ignored, because every node serves all keys
     #[arg(short, hide = true)]
     cluster: bool,
-    /// Answers as they are, also on a terminal
+    /// Print replies without type annotations, even on a terminal
     #[arg(long)]
     raw: bool,
+    /// Print replies with type annotations, even into a pipe
+    #[arg(long, conflicts_with = "raw")]
+    no_raw: bool,
+    /// Send the command N times; -1 repeats it forever
+    #[arg(short, value_name = "N", default_value_t = 1, allow_negative_numbers = true)]
+    repeat: i64,
+    /// Seconds to wait between repetitions
+    #[arg(short, value_name = "SECONDS", value_parser = seconds)]
+    interval: Option<Duration>,
+    /// Exit with status 1 if the reply is an error
+    #[arg(short)]
+    errors: bool,
     /// Show this help
     #[arg(long, action = clap::ArgAction::Help)]
     help: Option<bool>,
-    /// What to ask; nothing: one request a line
+    /// Command to send [default: read one command per line from standard input]
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     words: Vec<String>,
 }
 
+fn seconds(text: &str) -> Result<Duration, String> {
+    let seconds = text.parse().ok().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+    seconds.ok_or_else(|| told("redis-cli-seconds", &[]))
+}
+
 pub fn main(args: &[OsString]) -> ExitCode {
     let cli: Cli = super::parse("redis-cli", args);
-    let done = if cli.words.is_empty() {
-        converse(&cli)
-    } else {
-        Node::connect(&cli).and_then(|mut node| node.answer(&cli, &cli.words))
-    };
+    let done = if cli.words.is_empty() { read_commands(&cli) } else { repeat(&cli) };
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(why) => {
@@ -62,8 +78,20 @@ pub fn main(args: &[OsString]) -> ExitCode {
     }
 }
 
-/// One request a line, until the end of input or `quit`.
-fn converse(cli: &Cli) -> Result<(), String> {
+/// Sends the command from the command line, as many times as `-r` says.
+fn repeat(cli: &Cli) -> Result<(), String> {
+    let mut node = Node::connect(cli)?;
+    for round in 0..u64::try_from(cli.repeat).unwrap_or(u64::MAX) {
+        if let Some(interval) = cli.interval.filter(|_| round > 0) {
+            std::thread::sleep(interval);
+        }
+        node.answer(cli, &cli.words)?;
+    }
+    Ok(())
+}
+
+/// Sends one request per input line, until the end of input or `quit`.
+fn read_commands(cli: &Cli) -> Result<(), String> {
     let mut node = Node::connect(cli)?;
     let prompt = || {
         if stdin().is_terminal() {
@@ -83,7 +111,7 @@ fn converse(cli: &Cli) -> Result<(), String> {
         }
         prompt();
     }
-    // Ctrl-D ends no line.
+    // Ctrl-D does not print a newline.
     if stdin().is_terminal() {
         println!();
     }
@@ -107,18 +135,29 @@ impl Node {
         Ok(Self { name, stream, buffer: BytesMut::new() })
     }
 
-    /// Asks, and prints the answer: on a terminal with its kind.
+    /// Sends a request and prints the reply. On a terminal, the reply is annotated with its type.
     fn answer(&mut self, cli: &Cli, words: &[String]) -> Result<(), String> {
+        if matches!(words, [name, version, ..] if name.eq_ignore_ascii_case("hello") && version == "3")
+        {
+            return Err(told("redis-cli-resp3", &[]));
+        }
         let reply = waiting::patiently(&cli.host, || self.ask(words)).map_err(|e| {
             let why = waiting::why(&cli.host).unwrap_or_else(|| e.to_string());
             told("redis-cli-closed", &[("node", &self.name), ("why", &why)])
         })?;
         let reply = match reply {
-            Reply::Error(text) => Reply::Error(texts().of_english(&text).into()),
+            Reply::Error(text) => {
+                let text = Unanswered::translate(&text).map_or(text.to_string(), |m| m.to_string());
+                if cli.errors {
+                    return Err(text);
+                }
+                Reply::Error(text.into())
+            }
             other => other,
         };
-        say(&(if stdout().is_terminal() && !cli.raw { with_kind(&reply) } else { raw(&reply) }
-            + "\n"));
+        let annotate = cli.no_raw || stdout().is_terminal() && !cli.raw;
+        let text = if annotate { with_kind(&reply) } else { raw(&reply) };
+        say(&(text + "\n"));
         Ok(())
     }
 
@@ -143,7 +182,7 @@ impl Node {
     }
 }
 
-/// An answer as it is. (No node answers with a list.)
+/// Formats a reply as its bare value, with one line per element of an array.
 fn raw(reply: &Reply) -> String {
     match reply {
         Reply::SimpleString(text) | Reply::BulkString(text) => {
@@ -151,11 +190,12 @@ fn raw(reply: &Reply) -> String {
         }
         Reply::Error(text) => text.to_string(),
         Reply::Integer(number) => number.to_string(),
-        Reply::Null | Reply::Array(_) => String::new(),
+        Reply::Null => String::new(),
+        Reply::Array(items) => items.iter().map(raw).collect::<Vec<_>>().join("\n"),
     }
 }
 
-/// An answer as a person reads it: texts in quotes, other kinds by their names.
+/// Formats a reply for a terminal: strings are quoted, and other types are named.
 fn with_kind(reply: &Reply) -> String {
     let text = raw(reply);
     match reply {
@@ -163,35 +203,32 @@ fn with_kind(reply: &Reply) -> String {
         Reply::Error(_) => format!("(error) {text}"),
         Reply::Integer(_) => format!("(integer) {text}"),
         Reply::Null => "(nil)".into(),
-        Reply::SimpleString(_) | Reply::Array(_) => text,
+        Reply::SimpleString(_) => text,
+        Reply::Array(items) if items.is_empty() => "(empty array)".into(),
+        Reply::Array(items) => {
+            let width = items.len().to_string().len();
+            let indent = format!("\n{}", " ".repeat(width + 2));
+            let line = |(item, number): (&Reply, usize)| {
+                format!("{number:width$}) {}", with_kind(item).replace('\n', &indent))
+            };
+            items.iter().zip(1..).map(line).collect::<Vec<_>>().join("\n")
+        }
     }
 }
 
-/// The words of a line; blanks within quotes belong to a word. `None`: a quote is not closed.
+/// Splits a line into words, keeping spaces inside quotes. Returns `None` if a quote is not closed.
 fn words(line: &str) -> Option<Vec<String>> {
-    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
-    for c in line.chars() {
-        match quote {
-            Some(q) if q == c => quote = None,
-            None if c == '"' || c == '\'' => {
-                quote = Some(c);
-                word.get_or_insert_default();
-            }
-            None if c.is_whitespace() => words.extend(word.take()),
-            _ => word.get_or_insert_default().push(c),
-        }
-    }
-    words.extend(word);
-    quote.is_none().then_some(words)
+    let words = split_words(line.chars(), char::is_whitespace)?;
+    Some(words.into_iter().map(String::from_iter).collect())
 }
 
 #[cfg(test)]
 mod tests {
     use super::{Reply, raw, with_kind, words};
 
-    /// On a terminal an answer says what it is; into a pipe it is the bare value.
+    /// A reply has its type on a terminal, and is the bare value in a pipe.
     #[test]
-    fn answers_are_told_as_redis_cli_tells_them() {
+    fn replies_are_formatted_as_in_redis_cli() {
         let text = Reply::BulkString("tea".into());
         assert_eq!((with_kind(&text), raw(&text)), ("\"tea\"".into(), "tea".into()));
         assert_eq!(
@@ -199,11 +236,14 @@ mod tests {
             ("(nil)".into(), "(integer) 7".into())
         );
         assert_eq!(with_kind(&Reply::Error("ERR no".into())), "(error) ERR no");
+        let nested = Reply::Array(vec![Reply::Null, Reply::Array(vec![text.clone(), text])]);
+        assert_eq!(with_kind(&nested), "1) (nil)\n2) 1) \"tea\"\n   2) \"tea\"");
+        assert_eq!(raw(&nested), "\ntea\ntea");
     }
 
-    /// Quotes keep blanks; one that is not closed is told and not guessed.
+    /// Quotes preserve spaces, and an unclosed quote is an error.
     #[test]
-    fn a_line_is_cut_into_words() {
+    fn a_line_is_split_into_words() {
         assert_eq!(words("SET x 'a b' \"\"").unwrap(), ["SET", "x", "a b", ""]);
         assert_eq!(words("SET x 'a b"), None);
     }
