@@ -119,6 +119,11 @@ impl Volume {
         self.arbiter > 0 && self.is_replicated() && (index + 1).is_multiple_of(self.replica)
     }
 
+    /// Returns true between `remove-brick start` and `commit` or `stop`.
+    pub fn is_shrinking(&self) -> bool {
+        self.bricks.iter().any(|brick| brick.decommissioned)
+    }
+
     /// Returns true if replica set number `set` is being removed.
     pub fn is_decommissioned(&self, set: usize) -> bool {
         self.sets().nth(set).is_some_and(|bricks| bricks.iter().all(|b| b.decommissioned))
@@ -158,6 +163,11 @@ impl Brick {
     /// Returns `server1:/data/brick1/gv0`.
     pub fn name(&self) -> String {
         format!("{}:{}", self.host, self.path)
+    }
+
+    /// Returns true if both bricks have the same host and path.
+    pub(crate) fn is(&self, other: &Self) -> bool {
+        self.host == other.host && self.path == other.path
     }
 }
 

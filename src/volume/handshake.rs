@@ -119,3 +119,15 @@ pub enum DefragMode {
     /// Move every file off the decommissioned bricks.
     RemoveBrick,
 }
+
+impl DefragMode {
+    /// Returns the mode as it is written after `--mode`.
+    pub(crate) fn word(self) -> &'static str {
+        match self {
+            Self::FixLayout => "fix-layout",
+            Self::Rebalance => "rebalance",
+            Self::Force => "force",
+            Self::RemoveBrick => "remove-brick",
+        }
+    }
+}

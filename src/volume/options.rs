@@ -88,6 +88,15 @@ pub(crate) fn has_effect(key: &str) -> bool {
     OPTIONS.iter().any(|known| known.key == key)
 }
 
+/// Returns the options that are set for one type of translator, under their names in the volfile.
+pub(crate) fn for_translator(volume: &Volume, translator: &str) -> Vec<(String, String)> {
+    let local = |(key, value): &(String, String)| {
+        let row = row(key).filter(|row| row.translator == translator && row.is_in_volfile())?;
+        Some((row.local_name().to_owned(), value.clone()))
+    };
+    volume.options.iter().filter_map(local).collect()
+}
+
 /// Checks that an option exists and accepts `value`. The error follows `volume set: failed: `.
 pub fn check(key: &str, value: &str) -> Result<(), String> {
     validate(key, value).map(drop).map_err(|error| error.to_string())

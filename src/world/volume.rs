@@ -1,4 +1,4 @@
-//! The volume part of the picture: a fold over its events.
+//! The volume part of the world's state, built by applying volume events.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::Path;
@@ -15,55 +15,56 @@ use crate::volume::replicate::{Blames, Shape};
 use crate::volume::rpc::Inode;
 use crate::volume::xattr::Kind;
 
-/// How many of the last steps the picture holds.
+/// The number of recent request steps that are kept.
 const LAST: usize = 100;
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Picture {
-    /// The volumes by name, as the managers last told.
+    /// The volumes by name, as glusterd last reported them.
     pub volumes: BTreeMap<String, Volume>,
-    /// The one in which something changed last.
+    /// The name of the volume that changed most recently.
     pub latest: String,
-    /// Where volumes are mounted: path and volume.
+    /// The mounts, each as a path and a volume name.
     pub mounts: Vec<(String, String)>,
-    /// What lies on each brick.
+    /// The files on each brick.
     pub files: BTreeMap<Name, Files>,
-    /// Whom each manager knows, and whether it is connected to it: `server1/glusterd` → (`server2`, true)…
+    /// Each glusterd's peers, and whether they are connected: `server1/glusterd` → (`server2`,
+    /// true).
     pub pool: BTreeMap<Name, Vec<(Name, bool)>>,
-    /// What each manager last told of a volume's task: volume → manager → figures.
+    /// The last reported progress of each volume's task, by volume and then by glusterd.
     pub tasks: BTreeMap<String, BTreeMap<Name, Defrag>>,
-    /// The last steps of requests, each cause before its effect.
+    /// The most recent request steps, with each cause before its effect.
     pub steps: VecDeque<Step>,
 }
 
-/// A file of a volume.
+/// A file in a volume, with the state of its copies.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Copies<'a> {
     pub path: &'a str,
     pub folder: bool,
-    /// When its contents changed last, in seconds.
+    /// The time of the last write, in seconds.
     pub written: i64,
-    /// What each brick of the volume has of it.
+    /// The state of the file on each brick of the volume.
     pub copies: Vec<Copy>,
 }
 
-/// What a brick has of a file.
+/// The state of a file on one brick.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Copy {
-    /// Nothing, and nothing belongs there.
+    /// The file is absent and does not belong here.
     None,
-    /// So many bytes, and nobody says that they are old.
+    /// An up-to-date copy of this size.
     Good(u64),
-    /// Another copy says that this one missed something.
+    /// Another copy marks this one as out of date.
     Old,
-    /// It and another accuse each other.
+    /// Split-brain: this copy and another mark each other as out of date.
     Split,
-    /// Nothing, though the other copies are there.
+    /// The file is absent, but other bricks of the set have it.
     Missing,
-    /// A word where the file is.
+    /// A link-to file, which points to the brick that has the data.
     Link,
-    /// What somebody wrote past the volume, which does not know it.
+    /// A file of this size that was written directly to the brick. The volume does not know it.
     Unknown(u64),
 }
 
@@ -77,12 +78,12 @@ pub struct Step {
     #[serde(default)]
     pub at: u64,
     pub request: u64,
-    /// Who took it: a mount, or a brick.
+    /// The mount or brick that performed the step.
     pub who: Name,
     pub layer: String,
-    /// What happened there, by the name of its text.
+    /// The id of the message that describes the step.
     pub note: String,
-    /// What fills the text's holes.
+    /// The arguments of that message.
     pub args: BTreeMap<String, String>,
 }
 
@@ -93,23 +94,28 @@ impl Copies<'_> {
 }
 
 impl Copy {
-    /// Whether it missed something.
+    /// Returns true if this copy needs to be healed.
     pub fn is_behind(&self) -> bool {
         matches!(self, Self::Old | Self::Missing)
     }
 }
 
 impl Picture {
-    /// The volume in which something changed last.
+    /// Returns the volume that changed most recently.
     pub fn latest(&self) -> Option<&Volume> {
         self.volumes.get(&self.latest).or_else(|| self.volumes.values().next_back())
     }
 
-    /// Folds one event, reported by `who` at wall time `at` (microseconds since the epoch), into the picture.
+    /// Applies an event that `who` reported at wall time `at` (microseconds since the epoch).
     pub fn apply(&mut self, who: &str, at: u64, happening: &VolumeEvent) {
         match happening {
             VolumeEvent::Volume(volume) => {
                 let before = self.volumes.insert(volume.name.clone(), (**volume).clone());
+                for brick in before.iter().flat_map(|before| &before.bricks) {
+                    if self.of(&brick.name()).is_none() {
+                        self.files.remove(&brick.name());
+                    }
+                }
                 if before.as_ref() != Some(volume) {
                     self.latest.clone_from(&volume.name);
                 }
@@ -143,13 +149,13 @@ impl Picture {
         }
     }
 
-    /// The name of the volume that has this brick.
+    /// Returns the name of the volume that has this brick.
     pub fn of(&self, brick: &str) -> Option<&str> {
         let here = |volume: &&Volume| volume.bricks.iter().any(|other| other.name() == brick);
         self.volumes.values().find(here).map(|volume| volume.name.as_str())
     }
 
-    /// This lies on a brick.
+    /// Records the files found on a brick.
     pub fn found(&mut self, brick: &str, files: &Files) {
         if let Some(volume) = self.of(brick) {
             self.latest = volume.into();
@@ -157,10 +163,11 @@ impl Picture {
         self.files.insert(brick.into(), files.clone());
     }
 
-    /// The files of a volume, and what each of its bricks has of them.
+    /// Returns the files of a volume, each with its state on every brick.
     pub fn copies(&self, volume: &Volume) -> Vec<Copies<'_>> {
         let lists = volume.bricks.iter().map(|brick| self.files.get(&brick.name()));
-        // Behind the last one that is told of a brick nobody knows what it has.
+        // A brick's listing may be truncated. Leave out the paths after the earliest truncation
+        // point, because their state on that brick is unknown.
         let cut = lists
             .clone()
             .flatten()
@@ -194,7 +201,7 @@ impl Picture {
     }
 }
 
-/// What the bricks of one set have of a file, by the rules of replication.
+/// Returns the state of a file on each brick of one replica set, according to the AFR changelogs.
 fn copies(shape: &Shape, bricks: &[Listing<'_>], path: &str) -> Vec<Copy> {
     let find = |path: &str| -> Vec<Option<&File>> {
         bricks.iter().map(|files| files.get(path).copied()).collect()
@@ -208,7 +215,7 @@ fn copies(shape: &Shape, bricks: &[Listing<'_>], path: &str) -> Vec<Copy> {
     let files = find(path);
     let (own, above) =
         (blames(&files), Path::new(path).parent().and_then(Path::to_str).unwrap_or("/"));
-    // Who missed that the name was removed has it still.
+    // A brick that missed the removal of the name still has the file.
     let missed = blames(&find(above)).accused(Kind::Entry);
     let removed = (own.present() - missed).is_empty();
     let kinds = [Kind::Data, Kind::Metadata, Kind::Entry];
@@ -230,7 +237,7 @@ mod tests {
     use super::*;
     use crate::volume::xattr::Pending;
 
-    /// A file on a brick, which accuses that slot.
+    /// Returns a file that optionally marks the brick with the given number as out of date.
     fn file(path: &str, blames: Option<(usize, Kind)>) -> File {
         let blame = blames.map(|(slot, kind)| (format!("gv0-client-{slot}"), Pending::of(kind, 1)));
         File {
@@ -251,9 +258,8 @@ mod tests {
         copies(&Shape { slots, quorum: false }, &lists, path)
     }
 
-    /// A brick was away. What it missed says what the others wrote down, also where a name was removed.
     #[test]
-    fn what_a_brick_missed_is_known_from_the_others() {
+    fn missed_changes_are_derived_from_the_other_bricks() {
         let note = || file("/", Some((1, Kind::Entry)));
         let there = vec![note(), file("/photo", Some((1, Kind::Data))), file("/valley", None)];
         let away = vec![file("/", None), file("/photo", None), file("/gone", None)];
@@ -263,9 +269,8 @@ mod tests {
         assert_eq!(copies_of("/gone", &bricks), [Copy::None, Copy::Old, Copy::None]);
     }
 
-    /// What was written past the volume is on one disk and nowhere missing.
     #[test]
-    fn a_file_past_the_volume_lacks_nowhere() {
+    fn a_file_written_directly_to_a_brick_is_not_missing_elsewhere() {
         let past = File { known: false, ..file("/f", None) };
         let bricks = [vec![file("/", None), past], vec![file("/", None)]];
         assert_eq!(copies_of("/f", &bricks), [Copy::Unknown(4), Copy::None]);

@@ -1,11 +1,14 @@
-//! Every command of `gluster`: its words, its pattern, its function; and what terrarium does not have.
+//! The table of `gluster` commands, and the dispatch of a command line to one of them.
 
 use std::collections::BTreeSet;
 
-use super::session::{Failure, Outcome, Session};
-use super::{heal, info, peer, rebalance, status, volume};
+use super::session::{Failure, Outcome, Session, warn};
+use super::{admin, bitrot, bricks, heal, info, options, peer, profile, rebalance, status, top};
+use super::{volume, xml};
+use crate::tools::output::{say, told};
+use crate::volume::glusterd::log::record_command;
 
-/// A command: the words that it begins with, the pattern of those that follow, its function over them.
+/// A command: its leading words, the pattern of its arguments, and the function that runs it.
 type Command = (&'static str, &'static str, fn(&Session, &[&str]) -> Outcome);
 
 const COMMANDS: &[Command] = &[
@@ -16,35 +19,91 @@ const COMMANDS: &[Command] = &[
     ("volume info", "[all|<VOLNAME>]", info::info),
     (
         "volume create",
-        "<NEW-VOLNAME> [replica <COUNT>] [transport tcp] <NEW-BRICK> ... [force]",
+        "<NEW-VOLNAME> [replica <COUNT> [arbiter 1]] [transport tcp] <NEW-BRICK> ... [force]",
         volume::create,
     ),
     ("volume delete", "<VOLNAME>", volume::delete),
     ("volume start", "<VOLNAME> [force]", volume::start),
     ("volume stop", "<VOLNAME> [force]", volume::stop),
     ("volume list", "", info::list),
-    ("volume status", "[all | <VOLNAME>]", status::status),
-    ("volume set", "<VOLNAME> <KEY> <VALUE>", volume::set),
-    ("volume add-brick", "<VOLNAME> <NEW-BRICK> ... [force]", volume::add_brick),
-    ("volume rebalance", "<VOLNAME> {fix-layout start | start | status}", rebalance::rebalance),
+    (
+        "volume status",
+        "[all | <VOLNAME> [shd|<BRICK>]] [detail|clients|mem|inode|fd|callpool|tasks|client-list]",
+        status::status,
+    ),
+    ("volume set", "<VOLNAME> {<KEY> <VALUE> ... | group <GROUP>}", options::set),
+    ("volume get", "<VOLNAME|all> <key|all>", options::get),
+    ("volume reset", "<VOLNAME> [option] [force]", options::reset),
+    (
+        "volume add-brick",
+        "<VOLNAME> [replica <COUNT> [arbiter 1]] <NEW-BRICK> ... [force]",
+        bricks::add,
+    ),
+    (
+        "volume remove-brick",
+        "<VOLNAME> [replica <COUNT>] <BRICK> ... <start|stop|status|commit|force>",
+        bricks::remove,
+    ),
+    ("volume replace-brick", "<VOLNAME> <SOURCE-BRICK> <NEW-BRICK> commit force", bricks::replace),
+    (
+        "volume reset-brick",
+        "<VOLNAME> <SOURCE-BRICK> {start | <NEW-BRICK> commit [force]}",
+        bricks::reset,
+    ),
+    (
+        "volume rebalance",
+        "<VOLNAME> {fix-layout start | start [force] | stop | status}",
+        rebalance::rebalance,
+    ),
     ("volume heal", heal::PATTERN, heal::heal),
+    (
+        "volume profile",
+        "<VOLNAME> {start|info [peek|incremental [peek]|cumulative|clear]|stop}",
+        profile::profile,
+    ),
+    (
+        "volume top",
+        "<VOLNAME> {open|read|write|opendir|readdir|clear|{read-perf|write-perf} [bs <size> count \
+         <count>]} [brick <brick>] [list-cnt <value>]",
+        top::top,
+    ),
+    (
+        "volume bitrot",
+        "<VOLNAME> {enable|disable|scrub {pause|resume|status|ondemand}|scrub-throttle \
+         {lazy|normal|aggressive}|scrub-frequency {hourly|daily|weekly|biweekly|monthly}}",
+        bitrot::bitrot,
+    ),
+    (
+        "volume statedump",
+        "<VOLNAME> [all|mem|iobuf|callpool|priv|fd|inode|history]...",
+        admin::statedump,
+    ),
+    ("volume log", "<VOLNAME> rotate [BRICK]", admin::log),
+    ("volume sync", "<HOSTNAME> [all|<VOLNAME>]", admin::sync),
+    ("volume clear-locks", "<VOLNAME> <path> kind {granted|all} posix", admin::clear_locks),
+    ("system::", "{getspec <VOLNAME> | getwd | uuid get | help}", admin::system),
 ];
 
-/// What GlusterFS has and terrarium does not.
-const ABSENT: &str = "snapshot, global, get-state, nfs-ganesha, system::, volume get, volume quota, \
-    volume inode-quota, volume geo-replication, volume barrier, volume bitrot, volume clear-locks, volume log, \
-    volume profile, volume remove-brick, volume replace-brick, volume reset, volume reset-brick, volume statedump, \
-    volume sync, volume top";
+/// The GlusterFS commands that Terrarium lacks, each with the id of a message about an alternative.
+const UNSUPPORTED: &[(&str, &str)] = &[
+    ("snapshot", "gluster-instead-copy"),
+    ("global", "gluster-instead-global"),
+    ("get-state", "gluster-instead-state"),
+    ("nfs-ganesha", "gluster-instead-nfs"),
+    ("volume quota", "gluster-instead-quota"),
+    ("volume inode-quota", "gluster-instead-quota"),
+    ("volume geo-replication", "gluster-instead-copy"),
+    ("volume barrier", "gluster-instead-barrier"),
+];
 
-/// The words with the command's own ones spelled out: a beginning that only one of them has stands for it (`vol info`).
-fn spelled_out(mut words: Vec<String>) -> Vec<String> {
-    let commands = || {
-        COMMANDS
-            .iter()
-            .map(|c| c.0)
-            .chain(ABSENT.split(", "))
-            .map(|c| c.split(' ').collect::<Vec<_>>())
-    };
+/// Returns the leading words of every command, supported or not.
+fn names() -> impl Iterator<Item = &'static str> {
+    COMMANDS.iter().map(|command| command.0).chain(UNSUPPORTED.iter().map(|command| command.0))
+}
+
+/// Expands unambiguous abbreviations of the command's words: `vol info` becomes `volume info`.
+fn expand_abbreviations(mut words: Vec<String>) -> Vec<String> {
+    let commands = || names().map(|name| name.split(' ').collect::<Vec<_>>());
     for place in 0..words.len().min(2) {
         let before = |c: &Vec<&str>| c.len() > place && (0..place).all(|i| c[i] == words[i]);
         let here: BTreeSet<&str> = commands().filter(before).map(|c| c[place]).collect();
@@ -59,48 +118,61 @@ fn spelled_out(mut words: Vec<String>) -> Vec<String> {
     words
 }
 
-/// Finds the command and runs it; gives its exit code.
+/// Runs a command line, and returns its exit code.
 pub fn run(session: &Session, words: Vec<String>) -> u8 {
-    let words = spelled_out(words);
+    let words = expand_abbreviations(words);
     let line = words.join(" ");
-    if ["help", "volume help", "peer help"].contains(&&*line) {
+    if ["help", "volume help", "peer help", "volume bitrot help"].contains(&&*line) {
         return help();
     }
     let begins = |command: &str| {
         line.strip_prefix(command).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
     };
     let Some((command, pattern, run)) = COMMANDS.iter().find(|command| begins(command.0)) else {
-        match ABSENT.split(", ").find(|absent| begins(absent)) {
-            Some(absent) => eprintln!("gluster has `{absent}`, terrarium does not"),
-            None => unrecognized(&words),
-        }
-        return 1;
+        let Some((command, instead)) = UNSUPPORTED.iter().find(|command| begins(command.0)) else {
+            unrecognized(&words);
+            return 1;
+        };
+        return report(session, &Failure::unsupported(command, instead), "");
     };
     let words: Vec<&str> =
         words.iter().skip(command.split(' ').count()).map(String::as_str).collect();
-    let fits = words.is_empty() || !pattern.is_empty();
-    let done = if fits { run(session, &words) } else { Err(Failure::Usage) };
-    match done {
-        Ok(()) => return 0,
-        Err(Failure::Said(code)) => return code,
-        Err(Failure::Text(said)) => eprintln!("{said}"),
-        Err(Failure::Usage) => eprintln!("\nUsage:\n{command} {pattern}\n"),
+    let has_extra_words = pattern.is_empty() && !words.is_empty();
+    let outcome = if has_extra_words { Err(Failure::Usage) } else { run(session, &words) };
+    match &outcome {
+        Ok(()) => record_command(&session.place.log, &line, None),
+        Err(Failure::Text(reason) | Failure::Failed { reason, .. }) => {
+            record_command(&session.place.log, &line, Some(reason));
+        }
+        Err(_) => {}
+    }
+    outcome
+        .map_or_else(|failure| report(session, &failure, &format!("{command} {pattern}")), |()| 0)
+}
+
+/// Prints a failure, and returns the exit code.
+fn report(session: &Session, failure: &Failure, usage: &str) -> u8 {
+    match failure {
+        Failure::Printed(code) => return *code,
+        Failure::Text(reason) | Failure::Failed { reason, .. } if session.xml => {
+            say(&xml::failure(reason));
+            return 0;
+        }
+        Failure::Text(text) => warn(text),
+        Failure::Failed { prefix, reason } => warn(&format!("{prefix}: failed: {reason}")),
+        Failure::Usage => warn(&format!("\nUsage:\n{usage}\n")),
     }
     1
 }
 
-/// Says at which word the line stops being a command.
+/// Prints the position of the first word that is not part of any command.
 fn unrecognized(words: &[String]) {
     let known = |n: &usize| {
         let begins = words[..*n].join(" ") + " ";
-        COMMANDS
-            .iter()
-            .map(|c| c.0)
-            .chain(ABSENT.split(", "))
-            .any(|c| format!("{c} ").starts_with(&begins))
+        names().any(|c| format!("{c} ").starts_with(&begins))
     };
     match (1..=words.len()).find(|n| !known(n)) {
-        Some(n) => println!("unrecognized word: {} (position {})", words[n - 1], n - 1),
+        Some(n) => say(&format!("unrecognized word: {} (position {})\n", words[n - 1], n - 1)),
         None => println!("unrecognized command"),
     }
     println!("{SHORT_USAGE}");
@@ -116,7 +188,8 @@ const SHORT_USAGE: &str = "
 
 fn help() -> u8 {
     COMMANDS.iter().for_each(|(command, pattern, _)| println!("{command} {pattern}"));
-    println!("\nOf GlusterFS's commands, terrarium does not have: {ABSENT}");
+    let commands: Vec<&str> = UNSUPPORTED.iter().map(|command| command.0).collect();
+    println!("\n{}", told("gluster-unsupported-list", &[("commands", &commands.join(", "))]));
     0
 }
 
@@ -124,10 +197,11 @@ fn help() -> u8 {
 mod tests {
     use super::*;
 
-    /// What people type: the shortest beginning that means one word; what could be several, or is none, stays.
     #[test]
-    fn commands_may_be_shortened() {
-        let full = |line: &str| spelled_out(line.split(' ').map(str::to_owned).collect()).join(" ");
+    fn only_unambiguous_abbreviations_are_expanded() {
+        let full = |line: &str| {
+            expand_abbreviations(line.split(' ').map(str::to_owned).collect()).join(" ")
+        };
         assert_eq!(full("vol info gv0"), "volume info gv0");
         assert_eq!(full("v inf in"), "volume info in");
         assert_eq!(full("pe st"), "peer status");

@@ -1,6 +1,8 @@
-//! `glusterfsd`: one brick of a volume, as a process of its own. Managers start it; it also runs by hand.
+//! The `glusterfsd` command, which serves one brick. glusterd starts it, but it can also be run by
+//! hand.
 
 use std::ffi::OsString;
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -8,6 +10,7 @@ use clap::Parser;
 
 use crate::tools::args::parse;
 use crate::volume::brick::process;
+use crate::volume::hosts::resolve;
 
 #[derive(Parser)]
 #[command(name = "glusterfsd", about = "Serve one directory as a brick of a volume")]
@@ -15,21 +18,21 @@ struct Arguments {
     /// The server that the brick is on
     #[arg(short = 's', long = "volfile-server", value_name = "SERVER")]
     server: String,
-    /// Where its process id is written
+    /// The file to write the process id to
     #[arg(short = 'p', long, value_name = "FILE")]
     pid_file: Option<PathBuf>,
-    /// The directory
+    /// The brick's directory
     #[arg(long, value_name = "DIR")]
     brick_name: PathBuf,
-    /// The port to listen at
+    /// The port to listen on
     #[arg(long)]
     brick_port: u16,
-    /// The volume's definition
+    /// The volume definition
     #[arg(long, value_name = "FILE.json")]
     volume_file: PathBuf,
 }
 
-/// The tool; what is no brick is a client, as with the real one.
+/// Serves a brick. As in GlusterFS, it acts as a client if `--brick-name` is missing.
 pub fn main(args: &[OsString]) -> ExitCode {
     if !args.iter().any(|word| word == "--brick-name") {
         return super::glusterfs::main(args);
@@ -48,4 +51,36 @@ fn serve(arguments: &Arguments) -> std::io::Result<()> {
         (&arguments.server, &arguments.brick_name, arguments.brick_port),
         &arguments.volume_file,
     )
+}
+
+#[derive(Parser)]
+#[command(name = "terrarium brick", about = "Serve one directory as a brick of a volume")]
+pub(crate) struct BrickArguments {
+    /// The brick's name in its volume
+    #[arg(long, value_name = "SERVER:/PATH")]
+    name: String,
+    /// The brick's directory
+    #[arg(long, value_name = "DIR")]
+    path: PathBuf,
+    /// The address to listen on
+    #[arg(long)]
+    bind: IpAddr,
+    /// The port to listen on
+    #[arg(long)]
+    port: u16,
+    /// The volume definition
+    #[arg(long, value_name = "FILE.json")]
+    volume: PathBuf,
+}
+
+/// Runs `terrarium brick`, which is `glusterfsd` with different flags.
+pub fn brick(args: &[OsString]) -> ExitCode {
+    let BrickArguments { name, path, bind, port, volume } = parse("terrarium brick", args);
+    let host = name.split(":/").next().filter(|host| resolve(host).is_ok_and(|ip| ip == bind));
+    let server = host.map_or_else(|| bind.to_string(), str::to_owned);
+    let Err(error) = process::run((&server, &path, port), &volume) else {
+        return ExitCode::SUCCESS;
+    };
+    eprintln!("terrarium brick: {error}");
+    ExitCode::from(3)
 }

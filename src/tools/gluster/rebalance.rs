@@ -1,10 +1,11 @@
-//! `volume rebalance`, with its table of progress.
+//! `volume rebalance`, and the progress table that it shares with `remove-brick … status`.
 
 use std::fmt::Write as _;
 
 use uuid::Uuid;
 
-use super::session::{Failure, Outcome, Session, say};
+use super::session::{Failure, Outcome, Session};
+use super::xml::{Node, leaf, node};
 use crate::volume::glusterd::change::{Change, DefragMode};
 use crate::volume::glusterd::protocol::{About, Report};
 use crate::volume::glusterd::task::{Task, state_label};
@@ -12,16 +13,17 @@ use crate::volume::handshake::DefragState;
 
 const ESTIMATE: &str =
     "The estimated time for rebalance to complete will be unavailable for the first 10 minutes.";
+const STOPPED: &str = "rebalance process may be in the middle of a file migration.\nThe process \
+    will be fully stopped once the migration of the file is complete.\nPlease check rebalance \
+    process for completion before doing any further brick related tasks on the volume.";
 
-/// `volume rebalance`.
 pub fn rebalance(session: &Session, words: &[&str]) -> Outcome {
     match words {
         [name, "fix-layout", "start"] => start(session, name, DefragMode::FixLayout),
         [name, "start"] => start(session, name, DefragMode::Rebalance),
         [name, "status"] => status(session, name),
-        [_, "stop"] => Err(Failure::Text(
-            "gluster has `volume rebalance <VOLNAME> stop`, terrarium does not".into(),
-        )),
+        [name, "start", "force"] => start(session, name, DefragMode::Force),
+        [name, "stop"] => stop(session, name),
         _ => Err(Failure::Usage),
     }
 }
@@ -31,31 +33,89 @@ fn start(session: &Session, name: &str, mode: DefragMode) -> Outcome {
     let prefix = format!("volume rebalance: {name}");
     let id =
         session.change(name, change, false).map_err(|reason| Failure::failed(&prefix, &reason))?;
-    say(&format!(
-        "{prefix}: success: Rebalance on {name} has been started successfully. Use rebalance status command to check status of the rebalance process.\nID: {}",
-        id.unwrap_or_default()
-    ))
+    let id = id.unwrap_or_default();
+    let text = format!(
+        "{prefix}: success: Rebalance on {name} has been started successfully. Use rebalance \
+         status command to check status of the rebalance process.\nID: {id}"
+    );
+    session.say(&text, || node("volRebalance", vec![leaf("task-id", id), leaf("op", 1)]))
+}
+
+fn stop(session: &Session, name: &str) -> Outcome {
+    let prefix = format!("volume rebalance: {name}");
+    // This fails unless the volume's task is a rebalance.
+    tasks(session, name, false, &prefix)?;
+    let stopped = session.change(name, Change::StopRebalance, false);
+    stopped.map_err(|reason| Failure::failed(&prefix, &reason))?;
+    let (reports, _) = tasks(session, name, false, &prefix)?;
+    let text = format!("{}{STOPPED}\n{prefix}: success", table(&reports));
+    session.say(&text, || element("volRebalance", &reports))
 }
 
 fn status(session: &Session, name: &str) -> Outcome {
     let prefix = format!("volume rebalance: {name}");
-    let (reports, running) = tasks(session, name, &prefix)?;
+    let (reports, running) = tasks(session, name, false, &prefix)?;
     let estimate = if running { format!("{ESTIMATE}\n") } else { String::new() };
-    say(&format!("{}{estimate}{prefix}: success", table(&reports)))
+    let text = format!("{}{estimate}{prefix}: success", table(&reports));
+    session.say(&text, || element("volRebalance", &reports))
 }
 
-/// The servers that have a part in the volume's rebalance, and whether any still works.
-fn tasks(session: &Session, name: &str, prefix: &str) -> Result<(Vec<Report>, bool), Failure> {
+/// Runs `volume remove-brick … status`.
+pub fn removal_status(session: &Session, name: &str) -> Outcome {
+    let (reports, running) = tasks(session, name, true, "volume remove-brick status")?;
+    let estimate = if running { format!("{ESTIMATE}\n") } else { String::new() };
+    session.print(&(table(&reports) + &estimate), || vec![element("volRemoveBrick", &reports)])
+}
+
+/// Returns the progress table of the volume's remove-brick task, if it has one.
+pub fn removal_table(session: &Session, name: &str) -> Option<String> {
+    tasks(session, name, true, "").ok().map(|(reports, _)| table(&reports))
+}
+
+fn element(name: &str, reports: &[Report]) -> Node {
+    let tasks = || reports.iter().filter_map(|report| Some((report, report.task.as_ref()?)));
+    let server = |(report, task): (&Report, &Task)| {
+        let progress = &task.progress;
+        let fields = vec![
+            leaf("nodeName", &report.host),
+            leaf("id", report.peer),
+            leaf("files", progress.files),
+            leaf("size", progress.size),
+            leaf("lookups", progress.scanned),
+            leaf("failures", progress.failures),
+            leaf("skipped", progress.skipped),
+            leaf("status", progress.state as u8),
+            leaf("statusStr", state_label(task.mode, progress.state)),
+            leaf("runtime", format!("{}.00", progress.seconds)),
+        ];
+        node("node", fields)
+    };
+    let id = tasks().next().map(|(_, task)| task.id).unwrap_or_default();
+    let head = vec![leaf("task-id", id), leaf("op", 3), leaf("nodeCount", reports.len())];
+    node(name, head).and(tasks().map(server).collect())
+}
+
+/// Returns the reports of the servers that take part in the volume's task, and whether any is still
+/// working. `removal` selects remove-brick instead of rebalance.
+fn tasks(
+    session: &Session,
+    name: &str,
+    removal: bool,
+    prefix: &str,
+) -> Result<(Vec<Report>, bool), Failure> {
     let (volume, mut reports) =
-        session.query(name, About::Status).map_err(|reason| Failure::failed(prefix, &reason))?;
-    if volume.set_count() < 2 {
+        session.query(name, About::Task).map_err(|reason| Failure::failed(prefix, &reason))?;
+    if !removal && volume.set_count() < 2 {
         let why = format!(
-            "Volume {name} is not a distribute volume or contains only 1 brick.\nNot performing rebalance"
+            "Volume {name} is not a distribute volume or contains only 1 brick.\n\
+             Not performing rebalance"
         );
         return Err(Failure::failed(prefix, &why));
     }
-    if reports.iter().all(|r| r.task.is_none()) {
-        return Err(Failure::failed(prefix, &format!("Rebalance not started for volume {name}.")));
+    reports.retain(|r| r.task.as_ref().is_some_and(|task| task.is_removal() == removal));
+    if reports.is_empty() {
+        let kind = if removal { "remove-brick" } else { "Rebalance" };
+        return Err(Failure::failed(prefix, &format!("{kind} not started for volume {name}.")));
     }
     let has_part = |task: &Task| task.progress.state != DefragState::NotStarted;
     reports.retain(|r| !r.bricks.is_empty() && r.task.as_ref().is_some_and(has_part));
@@ -63,7 +123,7 @@ fn tasks(session: &Session, name: &str, prefix: &str) -> Result<(Vec<Report>, bo
     Ok((reports, running))
 }
 
-/// The table of progress.
+/// Formats the progress table.
 fn table(reports: &[Report]) -> String {
     let all: Vec<(&str, &Task)> =
         reports.iter().filter_map(|r| Some((r.host.as_str(), r.task.as_ref()?))).collect();
@@ -77,7 +137,8 @@ fn files_table(all: &[(&str, &Task)]) -> String {
     let head = |c: [&str; 8]| {
         let [node, files, size, scanned, failures, skipped, status, time] = c;
         format!(
-            "{node:>40} {files:>16} {size:>13} {scanned:>13} {failures:>13} {skipped:>13} {status:>20} {time:>18}\n"
+            "{node:>40} {files:>16} {size:>13} {scanned:>13} {failures:>13} \
+             {skipped:>13} {status:>20} {time:>18}\n"
         )
     };
     let names = [
@@ -96,10 +157,11 @@ fn files_table(all: &[(&str, &Task)]) -> String {
     for (host, task) in all {
         let p = &task.progress;
         let (size, status, (h, m, s)) =
-            (human(p.size), state_label(task.mode, p.state), clock(p.seconds));
+            (human_size(p.size), state_label(task.mode, p.state), clock(p.seconds));
         let _ = writeln!(
             out,
-            "{host:>40} {:>16} {size:>13} {:>13} {:>13} {:>13} {status:>20} {h:>8}:{m:02}:{s:02}",
+            "{host:>40} {:>16} {size:>13} {:>13} {:>13} {:>13} {status:>20} \
+             {h:>8}:{m:02}:{s:02}",
             p.files, p.scanned, p.failures, p.skipped
         );
     }
@@ -117,8 +179,8 @@ fn layout_table(all: &[(&str, &Task)]) -> String {
     out
 }
 
-/// `10Bytes`, `100.0MB`, `2.0GB`.
-fn human(bytes: u64) -> String {
+/// Formats a size: `10Bytes`, `100.0MB`, `2.0GB`.
+pub fn human_size(bytes: u64) -> String {
     let units = [("PB", 50), ("TB", 40), ("GB", 30), ("MB", 20), ("KB", 10)];
     let unit = units.iter().find(|(_, bits)| bytes >= 1 << bits);
     unit.map_or_else(
@@ -141,7 +203,7 @@ mod tests {
         Report { host: host.into(), task: Some(task), ..Report::default() }
     }
 
-    /// The captured table, to the byte.
+    /// The expected text was captured from GlusterFS 10.3.
     #[test]
     fn rebalance_status_is_the_captured_table() {
         let done = Defrag {
@@ -167,7 +229,6 @@ mod tests {
         );
     }
 
-    /// fix-layout has a table of its own.
     #[test]
     fn fix_layout_has_its_own_table() {
         let done = Defrag { state: DefragState::Completed, seconds: 3661, ..Defrag::default() };
@@ -179,9 +240,8 @@ mod tests {
         );
     }
 
-    /// Sizes as captured.
     #[test]
     fn sizes_are_written_as_gluster_writes_them() {
-        assert_eq!([10, 100 << 20, 2 << 30].map(human), ["10Bytes", "100.0MB", "2.0GB"]);
+        assert_eq!([10, 100 << 20, 2 << 30].map(human_size), ["10Bytes", "100.0MB", "2.0GB"]);
     }
 }

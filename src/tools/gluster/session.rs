@@ -1,69 +1,107 @@
-//! What all commands of `gluster` need: the manager, the prompt, and the ways to fail.
+//! What all `gluster` commands share: the flags, the connection to glusterd, prompts and output.
 
-use std::io::{self, Write};
+use std::io::{self, BufRead, Read, Write};
 use std::time::Duration;
 
-use crate::volume::client::volfile_server::Manager;
-use crate::volume::definition::Volume;
+use super::xml::{self, Node};
+use crate::files::typed;
+use crate::tools::output;
+use crate::volume::client::admin;
+use crate::volume::client::volfile_server::{Manager, Source};
+use crate::volume::definition::{Brick, Volume};
 use crate::volume::glusterd::change::{Change, Op};
 use crate::volume::glusterd::protocol::{About, CliChange, CliQuery, CliVolumes, Query, Report};
-use crate::volume::glusterd::{ServerPaths, ensure_manager};
+use crate::volume::glusterd::{ServerPaths, ensure_manager, store};
 use crate::volume::handshake::Request;
+use crate::volume::rpc::admin as brick;
 
-/// How long the command line waits for its manager.
-const PATIENCE: Duration = Duration::from_secs(600);
-/// What is said when the manager of this server does not run, or does not answer.
-const NO_MANAGER: &str = "Connection failed. Please check if gluster daemon is operational.";
+/// How long a command waits for glusterd.
+const TIMEOUT: Duration = Duration::from_secs(600);
+/// The size limit of a line typed at a prompt. The rest of a longer line counts as a new line.
+const LINE_LIMIT: u64 = 1 << 20;
+const NOT_RUNNING: &str = "Connection failed. Please check if gluster daemon is operational.";
 const TIMED_OUT: &str = "Error : Request timed out";
 
-/// One run of the command line.
+/// One invocation of `gluster`.
 pub struct Session {
     /// `--mode=script`: every prompt is answered with yes.
     pub script: bool,
+    pub xml: bool,
+    /// `--wignore`: `volume create` and `add-brick` act as if they ended with `force`.
+    pub ignore_warnings: bool,
     pub place: ServerPaths,
 }
 
-/// Why a command did not do what it should.
+/// The reason why a command failed.
 pub enum Failure {
-    /// Wrong arguments.
+    /// The arguments are wrong.
     Usage,
-    /// Everything is said already; the exit code.
-    Said(u8),
-    /// A line on standard error.
+    /// The error has been printed already. The value is the exit code.
+    Printed(u8),
+    /// A line for standard error.
     Text(String),
+    /// `PREFIX: failed: REASON` for standard error. XML output has only the reason.
+    Failed { prefix: String, reason: String },
 }
 
 pub type Outcome = Result<(), Failure>;
 
+/// One brick's reply to an administrative query. The error is a strerror(3) text.
+pub type BrickReply<'a> = (&'a Brick, Result<brick::Report, &'static str>);
+
 impl Failure {
-    /// `PREFIX: failed: REASON`.
     pub fn failed(prefix: &str, reason: &str) -> Self {
-        let whole = [NO_MANAGER, TIMED_OUT].contains(&reason);
-        Self::Text(if whole { reason.into() } else { format!("{prefix}: failed: {reason}") })
+        if [NOT_RUNNING, TIMED_OUT].contains(&reason) {
+            return Self::Text(reason.into());
+        }
+        Self::Failed { prefix: prefix.into(), reason: reason.into() }
+    }
+
+    /// Prints why the arguments are wrong. The usage follows.
+    pub fn misused(why: impl AsRef<str>) -> Self {
+        warn(why.as_ref());
+        Self::Usage
+    }
+
+    /// Returns the error for a GlusterFS feature that Terrarium lacks. `alternative` is the id of
+    /// a message that says what to use instead.
+    pub fn unsupported(feature: &str, alternative: &str) -> Self {
+        let instead = output::told(alternative, &[]);
+        let arguments = [("feature", feature), ("instead", &instead)];
+        Self::Text(output::told("gluster-unsupported", &arguments))
     }
 }
 
 impl Session {
-    /// Asks the manager of this server.
+    pub fn new() -> Self {
+        Self { script: false, xml: false, ignore_warnings: false, place: ServerPaths::here() }
+    }
+
+    /// Sends a request to the local glusterd.
     pub fn ask<R: Request>(&self, request: &R) -> Result<R::Reply, String> {
-        let asked = self.manager().and_then(|mut manager| manager.ask(request, PATIENCE));
-        asked.map_err(|e| match e.kind() {
+        let reply = self.connect().and_then(|mut manager| manager.ask(request, TIMEOUT));
+        reply.map_err(|e| match e.kind() {
             io::ErrorKind::Other => e.to_string(),
             io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut => TIMED_OUT.into(),
-            _ => NO_MANAGER.into(),
+            _ => NOT_RUNNING.into(),
         })
     }
 
-    /// The line to it. At its first use it is started.
-    fn manager(&self) -> io::Result<Manager> {
+    /// Connects to the local glusterd, and starts it if it has never run.
+    fn connect(&self) -> io::Result<Manager> {
         let name = &self.place.name;
-        if Manager::dial(name, name).is_err() && !self.place.was_started() {
-            ensure_manager(name).inspect_err(|e| eprintln!("gluster: {e}"))?;
-        }
-        Manager::dial(name, name)
+        Manager::dial(name, name).or_else(|error| {
+            if self.place.was_started() {
+                // If glusterd cannot start because its store is newer or damaged, say so.
+                store::open(&self.place.state).map_err(io::Error::other)?;
+                return Err(error);
+            }
+            ensure_manager(name)?;
+            Manager::dial(name, name)
+        })
     }
 
-    /// Asks for a change of a volume; gives the task that was begun.
+    /// Changes a volume. Returns the id of the task that the change started, if any.
     pub fn change(
         &self,
         volume: &str,
@@ -73,28 +111,53 @@ impl Session {
         self.ask(&CliChange { op: Op { volume: volume.into(), change, force } })
     }
 
-    /// Asks all servers about a volume.
+    /// Queries the glusterd of every server about a volume.
     pub fn query(&self, volume: &str, about: About) -> Result<(Volume, Vec<Report>), String> {
         self.ask(&CliQuery { query: Query { volume: volume.into(), about } })
     }
 
-    /// One volume, or all of them, sorted by name.
+    /// Queries every brick of a started volume directly.
+    pub fn query_bricks<'a>(
+        &self,
+        volume: &'a Volume,
+        query: &brick::Query,
+    ) -> Result<Vec<BrickReply<'a>>, Failure> {
+        if volume.status != crate::volume::definition::Status::Started {
+            return Err(Failure::Text(format!("Volume {} is not started", volume.name)));
+        }
+        let replies = admin::query(volume, &self.source(), &self.place.name, query);
+        let replies = replies.map_err(|e| Failure::Text(format!("{}: {e}", volume.name)))?;
+        let describe = |errno| nix::errno::Errno::from_raw(errno).desc();
+        let replies = replies.into_iter().map(|reply| reply.map_err(describe));
+        Ok(volume.bricks.iter().zip(replies).collect())
+    }
+
+    /// Returns the source from which a client in this process gets volumes and brick ports.
+    pub fn source(&self) -> Source {
+        Source::Managers(vec![self.place.name.clone()])
+    }
+
+    /// Returns the named volume, or all volumes sorted by name.
     pub fn volumes(&self, name: Option<&str>) -> Result<Vec<Volume>, String> {
         self.ask(&CliVolumes { name: name.map(str::to_owned) })
     }
 
-    /// Asks a question on the terminal (or whatever standard input is).
+    pub fn volume(&self, name: &str) -> Result<Volume, String> {
+        self.volumes(Some(name))?.pop().ok_or_else(|| format!("Volume {name} does not exist"))
+    }
+
+    /// Asks a yes-or-no question on standard input, which need not be a terminal.
     pub fn confirm(&self, question: &str) -> bool {
         if self.script {
             return true;
         }
         print!("{question} (y/n) ");
         let _ = io::stdout().flush();
-        let mut line = String::new();
-        if io::stdin().read_line(&mut line).unwrap_or(0) == 0 {
+        let line = read_line().unwrap_or_else(|| {
             println!("gluster cli read error");
-        }
-        match line.trim().to_ascii_lowercase().as_str() {
+            String::new()
+        });
+        match typed::identifier(&line).as_str() {
             "y" | "yes" => true,
             "n" | "no" => false,
             _ => {
@@ -103,10 +166,33 @@ impl Session {
             }
         }
     }
+
+    /// Prints a result: `text` exactly as it is or, with `--xml`, the elements that `xml` returns.
+    pub fn print(&self, text: &str, xml: impl FnOnce() -> Vec<Node>) -> Outcome {
+        output::say(&if self.xml { xml::success(xml()) } else { text.to_owned() });
+        Ok(())
+    }
+
+    /// Prints a line or, with `--xml`, one element.
+    pub fn say(&self, line: &str, xml: impl FnOnce() -> Node) -> Outcome {
+        self.print(&format!("{line}\n"), || vec![xml()])
+    }
 }
 
-/// Prints a result.
-pub fn say(text: &str) -> Outcome {
-    println!("{text}");
+/// Prints a line of a result that has no XML form.
+pub fn say(line: &str) -> Outcome {
+    output::say(&format!("{line}\n"));
     Ok(())
+}
+
+/// Prints a line to standard error. Control characters in names are made harmless.
+pub fn warn(line: &str) {
+    eprintln!("{}", line.replace(|c: char| c.is_control() && c != '\n', "\u{fffd}"));
+}
+
+/// Reads a line from standard input. Returns `None` at the end of the input.
+pub fn read_line() -> Option<String> {
+    let mut bytes = vec![];
+    let length = io::stdin().lock().take(LINE_LIMIT).read_until(b'\n', &mut bytes).ok()?;
+    (length > 0).then(|| String::from_utf8_lossy(&bytes).into_owned())
 }

@@ -1,8 +1,9 @@
-//! The manager's side of the machine wire: connections that ask and connections that answer.
+//! glusterd's connections: the calling side and the serving side.
 //!
-//! A [`Caller`] is one outgoing connection; any number of requests may be under way on it, and replies find their
-//! request by its id. [`serve`] is the other end: each request is answered on a task of its own, so that a slow one
-//! (a transaction that waits for a brick) holds up nobody, and [`Pusher`] lets the manager speak first.
+//! A [`Caller`] is one outgoing connection. Any number of requests can be in flight on it, and
+//! replies are matched to requests by id. [`serve`] is the other end. It handles each request in
+//! its own task, so a slow request (a transaction that waits for a brick) does not delay the
+//! others. A [`Pusher`] sends messages that were not requested.
 
 use parking_lot::Mutex;
 use std::collections::HashMap;
@@ -23,10 +24,10 @@ use tokio_util::sync::CancellationToken;
 use crate::volume::handshake::Request;
 use crate::world::wire::{Dial, Envelope, codec, decode, encode};
 
-/// How long a manager waits for a connection to be made.
+/// The time limit for establishing a connection.
 const CONNECT: Duration = Duration::from_secs(5);
 
-/// Why a request got no reply of the kind that was hoped for.
+/// The reason why a request failed.
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
     #[error("Transport endpoint is not connected")]
@@ -39,7 +40,7 @@ pub enum CallError {
 
 type Waiting = Arc<Mutex<HashMap<String, oneshot::Sender<Bytes>>>>;
 
-/// An outgoing connection to a manager or a brick.
+/// An outgoing connection to a glusterd or a brick.
 pub struct Caller {
     from: String,
     to: String,
@@ -50,8 +51,8 @@ pub struct Caller {
 }
 
 impl Caller {
-    /// Connects as machine `from` to the manager or brick `process` of machine `to` at `address`. `process` is its name in the
-    /// world (`server2/glusterd`), by which the link switch finds it.
+    /// Connects from machine `from` to a process of machine `to` at `address`. `process` is the
+    /// target's name in the world (`server2/glusterd`), which the link switch uses for routing.
     pub async fn dial(
         from: &str,
         (to, process): (&str, &str),
@@ -80,7 +81,7 @@ impl Caller {
         })
     }
 
-    /// Asks and waits for the reply, at most `limit`.
+    /// Sends a request and waits at most `limit` for the reply.
     pub async fn call<R: Request>(
         &self,
         request: &R,
@@ -101,7 +102,7 @@ impl Caller {
         result.map_err(CallError::Refused)
     }
 
-    /// Ends the connection as soon as nothing is under way on it, or after some patience.
+    /// Closes the connection once no request is in flight, or after five seconds.
     pub async fn retire(&self) {
         let idle = async {
             while !self.waiting.lock().is_empty() {
@@ -134,7 +135,7 @@ impl Drop for Caller {
     }
 }
 
-/// Writes what is queued until the connection or its owner is gone.
+/// Writes queued messages until the connection closes or its owner is dropped.
 async fn write_all<W: tokio::io::AsyncWrite + Unpin>(
     mut out: FramedWrite<W, tokio_util::codec::LengthDelimitedCodec>,
     mut queue: mpsc::UnboundedReceiver<Envelope>,
@@ -150,7 +151,8 @@ async fn write_all<W: tokio::io::AsyncWrite + Unpin>(
     closed.cancel();
 }
 
-/// Hands each reply to the request that waits for it; at the end of the connection all of them fail.
+/// Delivers each reply to the request that waits for it. When the connection closes, all waiting
+/// requests fail.
 async fn read_replies<R: tokio::io::AsyncRead + Unpin>(
     mut frames: FramedRead<R, tokio_util::codec::LengthDelimitedCodec>,
     waiting: Waiting,
@@ -168,7 +170,7 @@ async fn read_replies<R: tokio::io::AsyncRead + Unpin>(
     waiting.lock().clear();
 }
 
-/// The listening side's way to speak first on a connection.
+/// Sends unrequested messages on an incoming connection.
 #[derive(Clone)]
 pub struct Pusher {
     own: String,
@@ -192,28 +194,29 @@ impl Pusher {
         let id = format!("{from}/glusterd<{to}#{n}");
         let envelope =
             Envelope { id, from, to, cause, kind, body: body.into(), ..Envelope::default() };
-        // Who is gone hears nothing.
+        // Sending fails only if the other side has disconnected.
         let _ = self.frames.send(envelope);
     }
 }
 
-/// One request that came in, and who sent it.
+/// An incoming request and its sender.
 pub struct Incoming {
     pub from: String,
     pub kind: String,
-    /// The message, encoded.
+    /// The encoded request.
     pub body: Bytes,
-    /// The way back, for pushes later on.
+    /// Lets glusterd push messages to the sender later.
     pub pusher: Pusher,
 }
 
 impl Incoming {
     pub fn read<R: Request>(&self) -> Result<R, String> {
-        decode(&self.body).map_err(|e| format!("{} is not understood: {e}", R::KIND))
+        decode(&self.body).map_err(|e| format!("cannot decode {}: {e}", R::KIND))
     }
 }
 
-/// Answers one connection until it ends: `handle` gives the encoded `Result<Reply, String>` of each request.
+/// Serves one connection until it closes. `handle` returns the encoded `Result<Reply, String>` for
+/// each request.
 pub async fn serve<F, A>(stream: TcpStream, own: String, handle: F)
 where
     F: Fn(Incoming) -> A,
@@ -247,9 +250,8 @@ mod tests {
     use crate::volume::handshake::PortByBrick;
     use tokio::net::TcpListener;
 
-    /// Replies find their requests although the later one is answered first, and a refusal keeps its words.
     #[tokio::test]
-    async fn replies_find_their_requests() {
+    async fn replies_are_matched_to_requests_in_any_order() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(async move {
@@ -284,9 +286,8 @@ mod tests {
         assert_eq!(second.unwrap_err().to_string(), "no brick /fast at server2");
     }
 
-    /// A connection that ends fails what waits on it instead of leaving it to its time limit.
     #[tokio::test]
-    async fn a_lost_connection_fails_what_waits() {
+    async fn a_closed_connection_fails_its_pending_requests() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(async move { drop(listener.accept().await) });

@@ -1,7 +1,7 @@
-//! The processes of one server: a brick server a brick, one self-heal daemon, and the movers of files.
+//! One server's processes: one for each brick, the self-heal daemon, and rebalance processes.
 //!
-//! [`Daemons`] starts and stops them and knows which run and where they listen; which should run follows from the
-//! definitions and is decided elsewhere. A brick that dies stays dead until `volume start V force`, as in GlusterFS.
+//! [`Daemons`] starts and stops them, and knows their PIDs and ports. The caller decides which of
+//! them should run.
 
 use parking_lot::Mutex;
 use std::collections::BTreeMap;
@@ -11,8 +11,6 @@ use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use clap::ValueEnum;
-
 use super::change::DefragMode;
 use super::process::{Process, Spec};
 use super::server_paths::ServerPaths;
@@ -20,11 +18,11 @@ use super::store;
 use crate::volume::definition::{Brick, Volume};
 use crate::volume::handshake::{FIRST_BRICK_PORT, SHD_VOLUME_ID};
 
-/// How long a brick may take until it listens.
-const LISTENS: Duration = Duration::from_secs(10);
+/// How long a brick may take to start listening.
+const START_TIMEOUT: Duration = Duration::from_secs(10);
 const LAST_BRICK_PORT: u16 = 60999;
 
-/// (volume, brick path), as both are known on this server.
+/// A volume name and the path of one of its bricks on this server.
 pub type BrickKey = (String, String);
 
 #[derive(Debug, Clone)]
@@ -44,18 +42,19 @@ pub fn key(volume: &Volume, brick: &Brick) -> BrickKey {
 }
 
 impl Daemons {
-    /// The brick's process, if it runs.
+    /// Returns the brick's process if it is running.
     pub fn brick(&self, key: &BrickKey) -> Option<RunningBrick> {
         self.bricks.lock().get(key).filter(|b| b.process.is_alive()).cloned()
     }
 
-    /// The port of the brick with this path, of whichever volume.
+    /// Returns the port of the running brick with this path, in any volume.
     pub fn port(&self, path: &str) -> Option<u16> {
         let bricks = self.bricks.lock();
         bricks.iter().find(|((_, own), b)| own == path && b.process.is_alive()).map(|(_, b)| b.port)
     }
 
-    /// Starts a brick unless it runs, and waits until it listens. Gives its process if it was started or adopted now.
+    /// Starts a brick unless it is running, and waits until it listens. Returns the process if this
+    /// call started or adopted it.
     pub async fn start_brick(
         &self,
         place: &ServerPaths,
@@ -75,16 +74,16 @@ impl Daemons {
             }
         };
         self.bricks.lock().insert(key, RunningBrick { process: process.clone(), port });
-        until_it_listens(&process, SocketAddr::new(place.ip, port)).await?;
+        wait_until_listening(&process, SocketAddr::new(place.ip, port)).await?;
         Ok(Some(process))
     }
 
-    /// Whether the brick's process runs, started by whomever.
+    /// Returns true if the brick's process is running, even if an earlier glusterd started it.
     pub fn is_there(&self, place: &ServerPaths, volume: &Volume, brick: &Brick) -> bool {
         adopt(&pid_file(place, volume, brick)).is_some()
     }
 
-    /// Writes the definition that bricks of this volume are started with.
+    /// Writes the definition file that the volume's bricks read and watch for changes.
     pub fn write_definition(&self, place: &ServerPaths, volume: &Volume) -> io::Result<()> {
         let file = definition_file(place, &volume.name);
         file.parent().map_or(Ok(()), std::fs::create_dir_all)?;
@@ -98,12 +97,12 @@ impl Daemons {
         }
     }
 
-    /// The self-heal daemon's process id, if it runs.
+    /// Returns the self-heal daemon's PID if it is running.
     pub fn healer(&self) -> Option<i32> {
         self.healer.lock().as_ref().filter(|p| p.is_alive()).map(|p| p.pid)
     }
 
-    /// Starts the self-heal daemon unless it runs.
+    /// Starts the self-heal daemon unless it is running.
     pub fn start_healer(&self, place: &ServerPaths) -> io::Result<()> {
         if self.healer().is_some() {
             return Ok(());
@@ -125,7 +124,7 @@ impl Daemons {
         }
     }
 
-    /// Starts the mover of a volume's files on this server; gives its process.
+    /// Starts the volume's rebalance process on this server.
     pub fn start_mover(
         &self,
         place: &ServerPaths,
@@ -133,10 +132,8 @@ impl Daemons {
         mode: DefragMode,
     ) -> io::Result<Process> {
         let mut args = client_args(place, "rebalance", &format!("/{volume}"));
-        args.extend(
-            mode.to_possible_value().map(|word| format!("--mode={}", word.get_name()).into()),
-        );
-        let pid_file = place.run.join(format!("vols/{volume}/rebalance.pid"));
+        args.push(format!("--mode={}", mode.word()).into());
+        let pid_file = rebalance_pid_file(place, volume);
         let spec = Spec {
             name: "glusterfs",
             args,
@@ -145,6 +142,28 @@ impl Daemons {
         };
         Process::start(&spec)
     }
+
+    /// Stops the volume's rebalance process, even if an earlier glusterd started it.
+    pub(super) async fn stop_rebalance(&self, place: &ServerPaths, volume: &str) {
+        if let Some(process) = Process::adopt(&rebalance_pid_file(place, volume), "rebalance") {
+            process.stop().await;
+        }
+    }
+
+    /// Returns true if `process` is still the brick's process, which means that glusterd has not
+    /// stopped or replaced it.
+    pub(super) fn is_current(&self, key: &BrickKey, process: &Process) -> bool {
+        self.bricks.lock().get(key).is_some_and(|brick| brick.process.pid == process.pid)
+    }
+}
+
+fn rebalance_pid_file(place: &ServerPaths, volume: &str) -> PathBuf {
+    place.run.join(format!("vols/{volume}/rebalance.pid"))
+}
+
+/// Returns the path of a brick's log file.
+pub(super) fn brick_log(place: &ServerPaths, brick: &Brick) -> PathBuf {
+    place.log.join(format!("bricks/{}.log", brick.path.trim_start_matches('/').replace('/', "-")))
 }
 
 fn client_args(place: &ServerPaths, process: &str, volume_id: &str) -> Vec<OsString> {
@@ -167,7 +186,7 @@ fn pid_file(place: &ServerPaths, volume: &Volume, brick: &Brick) -> PathBuf {
     ))
 }
 
-/// The brick's process and port, if it runs, started by whomever.
+/// Returns the process and port of a brick that is already running.
 fn adopt(pid_file: &Path) -> Option<(Process, u16)> {
     let process = Process::adopt(pid_file, &pid_file.to_string_lossy())?;
     let port = process.argument("--brick-port")?.parse().ok()?;
@@ -177,9 +196,7 @@ fn adopt(pid_file: &Path) -> Option<(Process, u16)> {
 fn brick_spec(place: &ServerPaths, volume: &Volume, brick: &Brick, port: u16) -> Spec {
     let (pid_file, definition) =
         (pid_file(place, volume, brick), definition_file(place, &volume.name));
-    let log = place
-        .log
-        .join(format!("bricks/{}.log", brick.path.trim_start_matches('/').replace('/', "-")));
+    let log = brick_log(place, brick);
     let mut args: Vec<OsString> = vec!["-s".into(), brick.host.clone().into()];
     args.extend([
         "-p".into(),
@@ -196,7 +213,7 @@ fn brick_spec(place: &ServerPaths, volume: &Volume, brick: &Brick, port: u16) ->
     Spec { name: "glusterfsd", args, log, pid_file }
 }
 
-/// The first port from 49152 on that nobody listens on at this server's address.
+/// Returns the lowest free port from 49152 on this server's address.
 fn free_port(place: &ServerPaths) -> io::Result<u16> {
     let free = |port: &u16| TcpListener::bind((place.ip, *port)).is_ok();
     (FIRST_BRICK_PORT..=LAST_BRICK_PORT)
@@ -204,7 +221,7 @@ fn free_port(place: &ServerPaths) -> io::Result<u16> {
         .ok_or_else(|| io::Error::other(format!("no free port for a brick on {}", place.ip)))
 }
 
-async fn until_it_listens(process: &Process, address: SocketAddr) -> io::Result<()> {
+async fn wait_until_listening(process: &Process, address: SocketAddr) -> io::Result<()> {
     let listens = async {
         while tokio::net::TcpStream::connect(address).await.is_err() {
             tokio::time::sleep(Duration::from_millis(10)).await;
@@ -212,7 +229,9 @@ async fn until_it_listens(process: &Process, address: SocketAddr) -> io::Result<
     };
     tokio::select! {
         () = listens => Ok(()),
-        () = process.ended() => Err(io::Error::other("it ended at once")),
-        () = tokio::time::sleep(LISTENS) => Err(io::Error::other(format!("it does not listen on {address}"))),
+        () = process.ended() => Err(io::Error::other("the process exited")),
+        () = tokio::time::sleep(START_TIMEOUT) => {
+            Err(io::Error::other(format!("not listening on {address}")))
+        }
     }
 }

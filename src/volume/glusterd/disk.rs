@@ -1,42 +1,46 @@
-//! What a manager looks at and does on its own server's disks: whether a directory may become a brick, and the mark
-//! that makes it one (`trusted.glusterfs.volume-id`).
+//! Checks and marks brick directories on this server.
 //!
-//! Refusals are GlusterFS's words.
+//! The attribute `trusted.glusterfs.volume-id` marks a directory as a brick. The error texts are
+//! those of GlusterFS.
 
 use std::fs;
 use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use uuid::Uuid;
 
+use super::protocol::Disk;
+use crate::i18n::Message;
 use crate::sandbox::server::shares;
 use crate::sys::{self, Of};
 use crate::volume::definition::{Brick, Volume};
 use crate::volume::xattr::VOLUME_ID;
 
-/// [`VOLUME_ID`] as `getfattr` shows it.
+/// The name under which `getfattr` shows `VOLUME_ID`.
 const MARK: &str = "trusted.glusterfs.volume-id";
 
-/// Sees whether a directory may become a brick, and makes it if its last component is missing.
+/// Checks that a directory can become a brick. Creates it if only its last component is missing.
 pub fn stage_new_brick(brick: &Brick, force: bool) -> Result<(), String> {
     let path = Path::new(&brick.path);
     if shares(path) {
-        let name = brick.name();
-        return Err(format!(
-            "{name}: the servers of a world have this folder in common. Take one below /data or /srv"
-        ));
+        return Err(Message::new("gluster-shared-folder").with("brick", brick.name()).to_string());
     }
     make_directory(brick, path)?;
     if !force {
-        let (name, (own, point)) = (brick.name(), with_mount(path));
+        let (name, (own, point)) = (brick.name(), canonical_and_mount_point(path));
         if own == point {
             return Err(format!(
-                "The brick {name} is a mount point. Please create a sub-directory under the mount point and use that as the brick directory. Or use 'force' at the end of the command if you want to override this behavior."
+                "The brick {name} is a mount point. Please create a sub-directory \
+                 under the mount point and use that as the brick directory. Or use 'force' at the \
+                 end of the command if you want to override this behavior."
             ));
         }
         if point == Path::new("/") {
             return Err(format!(
-                "The brick {name} is being created in the root partition. It is recommended that you don't use the system's root partition for storage backend. Or use 'force' at the end of the command if you want to override this behavior."
+                "The brick {name} is being created in the root partition. It is recommended \
+                 that you don't use the system's root partition for storage backend. Or use \
+                 'force' at the end of the command if you want to override this behavior."
             ));
         }
         if volume_id(path).is_some() {
@@ -73,7 +77,7 @@ pub fn mark_brick(volume: &Volume, brick: &Brick) -> Result<(), String> {
     })
 }
 
-/// Sees whether a brick of a volume that is to start is there and is the volume's.
+/// Checks that a brick's directory exists and belongs to the volume.
 pub fn check_brick(volume: &Volume, brick: &Brick) -> Result<(), String> {
     let path = Path::new(&brick.path);
     if let Err(e) = fs::metadata(path) {
@@ -96,12 +100,15 @@ pub fn check_brick(volume: &Volume, brick: &Brick) -> Result<(), String> {
     }
 }
 
-/// The volume that a directory is marked as a brick of.
+/// Returns the id of the volume that a directory is marked with.
 pub fn volume_id(path: &Path) -> Option<Uuid> {
-    Uuid::from_slice(&sys::get_xattr(Of::Path(path), VOLUME_ID).ok()?).ok()
+    // A version 1 brick that ran as real root has the `trusted.*` name until it is next started.
+    let value = [VOLUME_ID, MARK].iter().find_map(|key| sys::get_xattr(Of::Path(path), key).ok());
+    Uuid::from_slice(&value?).ok()
 }
 
-/// How many inodes accuse another copy, according to a brick's index. (What is only begun does not count, as in GlusterFS.)
+/// Counts the inodes in a brick's index that have pending changes for another brick. As in
+/// GlusterFS, inodes that are only dirty do not count.
 pub fn heal_count(brick: &Brick) -> io::Result<usize> {
     let entries = match fs::read_dir(Path::new(&brick.path).join(".glusterfs/indices/xattrop")) {
         Err(e) if e.kind() == io::ErrorKind::NotFound => return Ok(0),
@@ -111,18 +118,79 @@ pub fn heal_count(brick: &Brick) -> io::Result<usize> {
     Ok(names.filter(|name| name.parse::<Uuid>().is_ok()).count())
 }
 
-/// A path without links, and the point of the mount that it lies on.
-fn with_mount(path: &Path) -> (PathBuf, PathBuf) {
+/// Returns the canonical path and the mount point that it is under.
+fn canonical_and_mount_point(path: &Path) -> (PathBuf, PathBuf) {
     let path = fs::canonicalize(path).unwrap_or_else(|_| path.into());
-    let table = fs::read_to_string("/proc/self/mounts").unwrap_or_default();
-    let points =
-        table.lines().filter_map(|line| Some(line.split(' ').nth(1)?.replace("\\040", " ").into()));
-    let over = points.filter(|point: &PathBuf| path.starts_with(point));
-    let point = over.max_by_key(|point| point.components().count()).unwrap_or_default();
+    let point = mount_of(&path).map(|(point, _)| point).unwrap_or_default();
     (path, point)
 }
 
-/// What strerror(3) says, without the number that Rust appends.
+/// Returns the mount point that a canonical path is under, and that mount's details.
+fn mount_of(path: &Path) -> Option<(PathBuf, Disk)> {
+    let table = fs::read_to_string("/proc/self/mounts").ok()?;
+    let mounts = table.lines().filter_map(|line| {
+        let mut fields = line.split(' ').map(|field| field.replace("\\040", " "));
+        let (device, point) = (fields.next()?, PathBuf::from(fields.next()?));
+        let disk =
+            Disk { device, kind: fields.next()?, options: fields.next()?, ..Disk::default() };
+        Some((point, disk))
+    });
+    let above = mounts.filter(|(point, _)| path.starts_with(point));
+    above.max_by_key(|(point, _)| point.components().count())
+}
+
+/// Describes the file system that holds a brick, for `volume status detail`.
+pub(super) fn describe(brick: &Brick) -> Option<Disk> {
+    let path = fs::canonicalize(&brick.path).ok()?;
+    let (stat, (_, mount)) = (nix::sys::statvfs::statvfs(&path).ok()?, mount_of(&path)?);
+    let block = stat.fragment_size();
+    Some(Disk {
+        block,
+        free: stat.blocks_available() * block,
+        total: stat.blocks() * block,
+        inodes: stat.files(),
+        free_inodes: stat.files_free(),
+        ..mount
+    })
+}
+
+/// Returns a file that is still stored on a brick, if there is one. Directories and link-to files
+/// do not count, because other bricks have their contents.
+pub(super) fn remaining_file(brick: &Brick) -> io::Result<Option<PathBuf>> {
+    let internal = Path::new(&brick.path).join(".glusterfs");
+    let mut folders = vec![PathBuf::from(&brick.path)];
+    while let Some(folder) = folders.pop() {
+        // Clients can remove entries while this runs.
+        let entries = match fs::read_dir(&folder) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
+            entries => entries?,
+        };
+        for entry in entries {
+            let path = entry?.path();
+            let Ok(metadata) = fs::symlink_metadata(&path) else { continue };
+            let is_link_to = metadata.is_file() && metadata.mode() & 0o7777 == 0o1000;
+            if metadata.is_dir() {
+                folders.extend((path != internal).then_some(path));
+            } else if !is_link_to {
+                return Ok(Some(path));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Copies a log to `NAME.TIME` and empties it. Its writer opened it in append mode and carries on.
+pub(super) fn rotate_log(log: &Path) -> io::Result<()> {
+    let seconds = crate::world::date::now() / 1_000_000;
+    let mut rotated = fs::File::options()
+        .create(true)
+        .append(true)
+        .open(log.with_extension(format!("log.{seconds}")))?;
+    io::copy(&mut fs::File::open(log)?, &mut rotated)?;
+    fs::File::options().write(true).open(log)?.set_len(0)
+}
+
+/// Returns the strerror(3) text, without the number that Rust appends.
 fn errno_text(error: &io::Error) -> String {
     error
         .raw_os_error()
@@ -134,9 +202,23 @@ mod tests {
     use super::*;
     use crate::volume::definition::tests::volume;
 
-    /// A brick is known by its mark, and a directory without it does not start.
     #[test]
-    fn a_brick_is_known_by_its_mark() {
+    fn only_real_files_keep_a_brick_from_being_removed() {
+        use std::os::unix::fs::PermissionsExt;
+        let dir = tempfile::tempdir().unwrap();
+        let brick = Brick { path: dir.path().display().to_string(), ..Brick::default() };
+        for file in [".glusterfs/handle", "folder/link-to"] {
+            fs::create_dir(dir.path().join(file).parent().unwrap()).unwrap();
+            fs::write(dir.path().join(file), "").unwrap();
+        }
+        let file = dir.path().join("folder/link-to");
+        assert_eq!(remaining_file(&brick).unwrap(), Some(file.clone()));
+        fs::set_permissions(file, fs::Permissions::from_mode(0o1000)).unwrap();
+        assert_eq!(remaining_file(&brick).unwrap(), None);
+    }
+
+    #[test]
+    fn a_brick_needs_the_id_of_its_volume() {
         let dir = tempfile::tempdir().unwrap();
         let gv0 = volume(1, 1);
         let b = Brick { path: dir.path().display().to_string(), ..gv0.bricks[0].clone() };

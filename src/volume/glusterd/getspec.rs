@@ -1,4 +1,4 @@
-//! Which volume a client gets, and what is pushed to it when that changes.
+//! Serves volume definitions to clients, and pushes changes to them.
 
 use std::sync::Arc;
 
@@ -7,13 +7,13 @@ use super::server::Manager;
 use crate::volume::definition::{Status, Volume};
 use crate::volume::handshake::{FETCHSPEC, GetSpec, HEAL, SHD_VOLUME_ID};
 
-/// `/gv0` → `gv0`.
+/// Turns `/gv0` into `gv0`.
 fn volume_of(volume_id: &str) -> &str {
     volume_id.trim_start_matches('/')
 }
 
 impl Manager {
-    /// Answers `GETSPEC`, and remembers who asked.
+    /// Answers `GETSPEC`, and subscribes the client to changes.
     pub async fn spec_for(
         self: &Arc<Self>,
         request: GetSpec,
@@ -21,7 +21,7 @@ impl Manager {
     ) -> Result<Vec<Volume>, String> {
         let name = volume_of(&request.volume_id);
         let volumes = if request.volume_id == SHD_VOLUME_ID {
-            self.healed()
+            self.volumes_to_heal()
         } else {
             self.volumes(Some(name))?
         };
@@ -34,8 +34,8 @@ impl Manager {
         Ok(volumes)
     }
 
-    /// What a self-heal daemon looks after.
-    fn healed(&self) -> Vec<Volume> {
+    /// Returns the volumes that the self-heal daemon looks after.
+    fn volumes_to_heal(&self) -> Vec<Volume> {
         let state = self.state();
         state
             .volumes
@@ -45,20 +45,21 @@ impl Manager {
             .collect()
     }
 
-    /// Pushes a changed volume to everybody who uses it: a stopped one too, so that they know.
+    /// Pushes a volume's definition to all its clients, even if the volume has been stopped.
     pub fn push_volume(&self, name: &str) {
-        let (changed, healed) = (self.volumes(Some(name)).unwrap_or_default(), self.healed());
+        let (changed, volumes_to_heal) =
+            (self.volumes(Some(name)).unwrap_or_default(), self.volumes_to_heal());
         for (id, pusher) in self
             .clients
             .lock()
             .iter()
             .filter(|(id, _)| id == SHD_VOLUME_ID || volume_of(id) == name)
         {
-            pusher.push(FETCHSPEC, if id == SHD_VOLUME_ID { &healed } else { &changed });
+            pusher.push(FETCHSPEC, if id == SHD_VOLUME_ID { &volumes_to_heal } else { &changed });
         }
     }
 
-    /// Tells this server's self-heal daemon to begin with a volume now.
+    /// Asks this server's self-heal daemon to heal a volume now.
     pub fn order_heal(&self, volume: &str, full: bool) {
         let clients = self.clients.lock();
         clients

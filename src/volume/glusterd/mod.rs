@@ -1,20 +1,20 @@
-//! # The manager: GlusterFS's glusterd
+//! # glusterd, the management daemon
 //!
-//! One manager runs on each server. It knows the **pool** (which servers belong together) and the **volumes** (which
-//! bricks on which of them), and keeps both on disk. Whoever is asked to change something leads a **transaction** over
-//! all managers; no one of them is the master, and any may be asked. It starts a server process for each brick of its
-//! own server, the self-heal daemon, and the movers of files; it tells clients what a volume consists of and where its
-//! bricks listen. Files never pass through it: kill it, and every mount goes on.
+//! One glusterd runs on each server. It stores the **pool** (the servers that trust each other) and
+//! the **volumes**. There is no master: whichever glusterd receives a command leads a
+//! **transaction** across the pool. glusterd also starts its server's bricks, self-heal daemon and
+//! rebalance processes, and gives clients the volume definitions and brick ports. File data never
+//! passes through it, so mounts keep working when it is killed.
 //!
-//! Read in this order:
+//! Suggested reading order:
 //!
-//! * pure: [`change`] (what may change, and what the definition is then), [`task`], [`state`], [`refusals`] (what is allowed),
-//!   [`protocol`] (what is said);
-//! * [`hosts`], [`server_paths`], [`store`], [`disk`], [`process`], [`daemons`], [`connection`]: hands and ears;
-//! * [`server`] (the manager as a whole), [`peer`], [`transaction`], [`commit`], [`query`].
+//! 1. The pure parts: [`change`], [`task`], [`state`], [`refusals`] and [`protocol`].
+//! 2. Input and output: [`hosts`], [`server_paths`], [`store`], [`disk`], [`process`], [`daemons`]
+//!    and [`connection`].
+//! 3. The server: [`server`], [`peer`], [`transaction`], [`commit`] and [`query`].
 //!
-//! Left out: RDMA, TLS, brick multiplexing, snapshots, quota, geo-replication. Two managers that start opposite
-//! transactions on a volume at once may refuse each other; both then say so, and one asks again.
+//! RDMA, TLS, brick multiplexing, snapshots, quota and geo-replication are not supported. If two
+//! servers start a transaction on the same volume at once, both may fail and must be retried.
 
 pub mod change;
 pub mod commit;
@@ -22,35 +22,45 @@ pub mod connection;
 pub mod daemons;
 pub mod disk;
 mod getspec;
+pub(crate) mod groups;
+mod hooks;
 pub mod hosts;
+pub(crate) mod log;
 pub mod peer;
 pub mod process;
 pub mod protocol;
 pub mod query;
 pub mod refusals;
+mod scrubs;
 pub mod server;
 pub mod server_paths;
 pub mod state;
 pub mod store;
+mod supervise;
 pub mod task;
+mod task_runner;
 pub mod transaction;
+pub(crate) mod volfile;
 
 pub use server::Manager;
 pub use server_paths::{ServerPaths, ensure_manager};
 
 use crate::volume::handshake::MANAGER_PORT;
 
-/// Runs the manager of a server until the process ends.
+/// Runs a server's glusterd until the process exits.
 pub fn run(place: ServerPaths) -> std::io::Result<()> {
     let runtime =
         tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     runtime.block_on(async {
-        // The address first: of two managers that start at once, only one may touch the store.
+        // Bind first, so that only one of two processes that start at once touches the store and
+        // the pid file.
         let address = std::net::SocketAddr::new(place.ip, MANAGER_PORT);
         let taken = |e: std::io::Error| {
             std::io::Error::new(e.kind(), format!("cannot listen on {address}: {e}"))
         };
         let network = tokio::net::TcpListener::bind(address).await.map_err(taken)?;
+        std::fs::create_dir_all(&place.run)?;
+        std::fs::write(place.pid_file(), format!("{}\n", std::process::id()))?;
         Manager::serve(place, network).await
     })
 }

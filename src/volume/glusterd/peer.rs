@@ -1,7 +1,8 @@
-//! The trusted pool: who belongs to it, how a manager joins and leaves, and how one that was away catches up.
+//! The trusted pool: how a server joins, leaves, and catches up after being offline.
 //!
-//! Every manager keeps a connection to every other. When one comes up, both compare their volumes: of each, the higher
-//! version wins. Deleted volumes are remembered by id, so that a manager that was away does not bring them back.
+//! Every glusterd keeps a connection to every peer. When a connection opens, both sides compare
+//! their volumes, and the higher version of each wins. The ids of deleted volumes are kept, so that
+//! a peer that was offline cannot restore them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,49 +19,61 @@ use super::server::{Manager, PATIENCE};
 use super::server_paths::ensure_manager;
 use crate::volume::definition::Volume;
 
-/// How long until a lost connection is tried again.
-const AGAIN: Duration = Duration::from_millis(100);
-/// How long a peer that is reached may take to say what it has.
-const FIRST_WORD: Duration = Duration::from_secs(2);
-/// How long a probe waits until the new peer is connected.
-const JOINED: Duration = Duration::from_secs(2);
-const HAS_BRICKS: &str = "hosts one or more bricks. If the peer is in not recoverable state then use either replace-brick or remove-brick command with force to remove all bricks from the peer and attempt the peer detach again.";
+/// The delay before reconnecting to a peer.
+const RECONNECT_DELAY: Duration = Duration::from_millis(100);
+/// How long a peer may take to send its volumes after connecting.
+const COMPARE_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long a probe waits for the new peer to connect.
+const JOIN_TIMEOUT: Duration = Duration::from_secs(2);
+const HAS_BRICKS: &str = "hosts one or more bricks. If the peer is in not recoverable state then \
+    use either replace-brick or remove-brick command with force to remove all bricks from the peer \
+    and attempt the peer detach again.";
 
 impl Manager {
-    /// `peer probe HOST`; gives what there is to say.
+    /// Runs `peer probe HOST`. Returns the text to print.
     pub async fn probe(self: &Arc<Self>, host: &str) -> Result<String, String> {
         let unreachable = || "Probe returned with Transport endpoint is not connected".to_owned();
         if self.place.is_here(host) {
             return Ok("Probe on localhost not needed".into());
         }
         let hostname = server_name(host);
-        if self.state().peer(&hostname).is_some() {
-            return Ok(format!("Host {host} port 24007 already in peer list"));
+        let known = self.state().peer(&hostname).cloned();
+        if let Some(peer) = known {
+            if peer.is_named(host) {
+                return Ok(format!("Host {host} port 24007 already in peer list"));
+            }
+            let names = [peer.shown_names(), &[host.to_owned()][..]].concat();
+            self.add_peers(vec![Peer { names, ..peer }]);
+            self.spread_pool(None).await;
+            return Ok("success".into());
         }
         let caller = self.dial_or_start(&hostname).await.ok_or_else(unreachable)?;
-        let request = Probe { uuid: self.uuid(), hostname: hostname.clone() };
+        let request = Probe { uuid: self.uuid(), hostname: host.into() };
         let uuid = caller.call(&request, PATIENCE).await.map_err(|e| match e {
             CallError::Refused(text) => text,
             _ => unreachable(),
         })?;
-        self.take_in(vec![Peer { uuid, hostname }]);
+        self.log('I', &format!("Peer {host} ({uuid}) joined the pool"));
+        // A server that is probed by its address is shown under its name.
+        let is_alias = host != hostname && host.parse::<std::net::IpAddr>().is_err();
+        let names = if is_alias { vec![host.to_owned()] } else { vec![] };
+        self.add_peers(vec![Peer { uuid, hostname, names }]);
         self.keep_all_peers();
-        self.spread_pool(&caller).await;
-        self.until_connected(&[uuid], JOINED).await;
+        self.spread_pool(Some(&caller)).await;
+        self.until_connected(&[uuid], JOIN_TIMEOUT).await;
         Ok("success".into())
     }
 
-    /// `peer detach HOST`.
+    /// Runs `peer detach HOST`.
     pub async fn detach(self: &Arc<Self>, host: &str, force: bool) -> Result<(), String> {
         if self.place.is_here(host) {
             return Err(format!("{host} is localhost"));
         }
+        let hostname = server_name(host);
         let uuid = {
             let state = self.state();
-            let uuid = state
-                .peer(&server_name(host))
-                .ok_or_else(|| format!("{host} is not part of cluster"))?
-                .uuid;
+            let uuid =
+                state.peer(&hostname).ok_or_else(|| format!("{host} is not part of cluster"))?.uuid;
             if !force && state.peers.iter().any(|p| p.uuid != uuid && !self.is_connected(p.uuid)) {
                 return Err("One of the peers is probably down. Check with 'peer status'".into());
             }
@@ -74,25 +87,28 @@ impl Manager {
         self.removed(request).await
     }
 
-    /// Somebody leaves the pool.
+    /// Removes a member from the pool.
     pub async fn removed(self: &Arc<Self>, request: FriendRemove) -> Result<(), String> {
         let gone: Vec<Peer> = {
             let mut state = self.state();
             let leaves = request.uuid == state.uuid;
             if leaves {
                 state.volumes.clear();
+                state.tasks.clear();
+                state.pool_options = Default::default();
             }
             state.peers.extract_if(.., |p| leaves || p.uuid == request.uuid).collect()
         };
+        self.log('I', &format!("Peer {} left the pool", request.uuid));
         self.save();
         let links: Vec<_> =
             gone.iter().filter_map(|peer| self.links.lock().remove(&peer.uuid)).collect();
         join_all(links.iter().map(|link| link.retire())).await;
-        self.run_healer_as_needed().await;
+        self.reconcile().await;
         Ok(())
     }
 
-    /// Calls a host's manager, starting it if it does not run.
+    /// Connects to a host's glusterd, and starts it first if it has never run.
     async fn dial_or_start(&self, host: &str) -> Option<Caller> {
         if let Ok(caller) = self.dial(host).await {
             return Some(caller);
@@ -100,45 +116,55 @@ impl Manager {
         let name = host.to_owned();
         let started = tokio::task::spawn_blocking(move || ensure_manager(&name)).await.ok()?;
         if let Err(e) = started {
-            self.log('W', &format!("the manager of {host} could not be started: {e}"));
+            self.log('W', &format!("Failed to start glusterd on {host}: {e}"));
         }
         self.dial(host).await.ok()
     }
 
-    /// These are in the pool too.
-    fn take_in(&self, peers: Vec<Peer>) {
+    /// Starts the glusterd of every peer that has never run with this store format. Version 1 did
+    /// not record which servers were running, so the keeper cannot restart them.
+    pub(super) fn start_migrated_peers(&self) {
+        for peer in self.state().peers.clone() {
+            std::thread::spawn(move || ensure_manager(&peer.hostname));
+        }
+    }
+
+    /// Adds peers to the pool, and records any new names of known peers.
+    fn add_peers(&self, peers: Vec<Peer>) {
         {
             let mut state = self.state();
             for peer in peers {
-                if state.peers.iter().all(|known| known.uuid != peer.uuid) {
-                    state.peers.push(peer);
+                match state.peers.iter_mut().find(|known| known.uuid == peer.uuid) {
+                    Some(known) if known.names.len() < peer.names.len() => known.names = peer.names,
+                    Some(_) => {}
+                    None => state.peers.push(peer),
                 }
             }
         }
         self.save();
     }
 
-    /// Tells the new one, and all others, who is in the pool now.
-    async fn spread_pool(&self, newcomer: &Caller) {
+    /// Sends the list of members to the new peer and to all others.
+    async fn spread_pool(&self, newcomer: Option<&Caller>) {
         let own = self.own();
         let peers = self.state().peers.iter().cloned().chain([own]).collect();
         let (update, links) = (FriendUpdate { peers }, self.connected());
-        let all = links.iter().map(|(_, link)| &**link).chain([newcomer]);
+        let all = links.iter().map(|(_, link)| &**link).chain(newcomer);
         join_all(all.map(|link| link.call(&update, PATIENCE))).await;
     }
 
-    /// Says that it is there, and returns when those who heard it are connected to it: from then on no transaction of
-    /// theirs leaves it out.
+    /// Announces that this glusterd has started, and returns once its peers have connected to it.
+    /// From then on, their transactions include it.
     pub async fn announce(&self) {
         let (update, links) = (FriendUpdate { peers: vec![self.own()] }, self.connected());
-        join_all(links.iter().map(|(_, link)| link.call(&update, JOINED))).await;
+        join_all(links.iter().map(|(_, link)| link.call(&update, JOIN_TIMEOUT))).await;
     }
 
     fn own(&self) -> Peer {
-        Peer { uuid: self.uuid(), hostname: self.place.name.clone() }
+        Peer { uuid: self.uuid(), hostname: self.place.name.clone(), names: vec![] }
     }
 
-    /// Waits until these peers are connected, at most so long.
+    /// Waits at most `limit` until these peers are connected.
     pub async fn until_connected(&self, peers: &[Uuid], limit: Duration) {
         let connected = async {
             while !peers.iter().all(|uuid| self.is_connected(*uuid)) {
@@ -148,7 +174,7 @@ impl Manager {
         let _ = tokio::time::timeout(limit, connected).await;
     }
 
-    /// Somebody wants us in its pool.
+    /// Handles an invitation to join another server's pool.
     pub async fn probed(
         self: &Arc<Self>,
         request: Probe,
@@ -165,23 +191,26 @@ impl Manager {
                 "{host} is either already part of another cluster or having volumes configured"
             ));
         }
-        // It is called back when it tells who is in the pool: until then it does not know us.
-        self.take_in(vec![Peer { uuid: request.uuid, hostname: incoming.from.clone() }]);
+        // Connect back only after `FriendUpdate` arrives, because the sender does not know this
+        // server until then.
+        let hostname = incoming.from.clone();
+        self.log('I', &format!("Received probe from {hostname} ({})", request.uuid));
+        self.add_peers(vec![Peer { uuid: request.uuid, hostname, names: vec![] }]);
         Ok(own)
     }
 
-    /// Somebody tells who is in the pool.
+    /// Handles a list of the pool's members.
     pub async fn updated(self: &Arc<Self>, request: FriendUpdate) -> Result<(), String> {
         let own = self.uuid();
         let others: Vec<Peer> = request.peers.into_iter().filter(|p| p.uuid != own).collect();
-        let told: Vec<Uuid> = others.iter().map(|p| p.uuid).collect();
-        self.take_in(others);
+        let uuids: Vec<Uuid> = others.iter().map(|p| p.uuid).collect();
+        self.add_peers(others);
         self.keep_all_peers();
-        self.until_connected(&told, JOINED).await;
+        self.until_connected(&uuids, JOIN_TIMEOUT).await;
         Ok(())
     }
 
-    /// Sees to it that the connection to every peer is kept.
+    /// Starts a task for each peer that keeps the connection to it open.
     pub fn keep_all_peers(self: &Arc<Self>) {
         let peers = self.state().peers.clone();
         for peer in peers.into_iter().filter(|peer| self.kept.lock().insert(peer.uuid)) {
@@ -190,13 +219,13 @@ impl Manager {
         }
     }
 
-    /// Connects to a peer again and again, until it leaves the pool. A connection that ends may only have taken another way: the peer is lost when it cannot
-    /// be reached.
+    /// Reconnects to a peer until it leaves the pool. A closed connection may only mean that its
+    /// route changed, so the peer counts as lost only when reconnecting fails.
     async fn keep_connected(self: &Arc<Self>, peer: &Peer) {
         loop {
             {
                 let state = self.state();
-                if !state.peers.contains(peer) {
+                if state.peers.iter().all(|known| known.uuid != peer.uuid) {
                     self.kept.lock().remove(&peer.uuid);
                     return;
                 }
@@ -207,31 +236,34 @@ impl Manager {
             };
             if !reached {
                 self.lost(peer.uuid).await;
-                tokio::time::sleep(AGAIN).await;
+                tokio::time::sleep(RECONNECT_DELAY).await;
             }
         }
     }
 
-    /// Returns when the connection has ended; `false`: the peer did not say what it knows.
+    /// Returns when the connection has closed. Returns false if the peer did not send its volumes.
     async fn stay_connected(self: &Arc<Self>, uuid: Uuid, link: Arc<Caller>) -> bool {
         let request = Compare { uuid: self.uuid(), known: self.known() };
-        match link.call(&request, FIRST_WORD).await {
+        match link.call(&request, COMPARE_TIMEOUT).await {
             Ok(known) => self.import(known).await,
             Err(e) => {
-                self.log('W', &format!("peer {uuid} could not be compared with: {e}"));
+                self.log('W', &format!("Failed to exchange volumes with peer {uuid}: {e}"));
                 return false;
             }
         }
-        self.links.lock().insert(uuid, link.clone());
-        self.run_healer_as_needed().await;
+        if self.links.lock().insert(uuid, link.clone()).is_none() {
+            self.log('I', &format!("Peer {uuid} is connected"));
+        }
+        self.reconcile().await;
         link.closed().await;
         true
     }
 
     async fn lost(self: &Arc<Self>, uuid: Uuid) {
         if self.links.lock().remove(&uuid).is_some() {
+            self.log('W', &format!("Peer {uuid} has disconnected from glusterd"));
             self.state().unlock_all(uuid);
-            self.run_healer_as_needed().await;
+            self.reconcile().await;
         }
     }
 
@@ -240,55 +272,66 @@ impl Manager {
         Known {
             volumes: state.volumes.values().cloned().collect(),
             deleted: state.deleted.iter().copied().collect(),
+            pool_options: state.pool_options.clone(),
         }
     }
 
-    /// Somebody compares what it knows with what we do.
+    /// Handles a peer's request to compare volumes.
     pub async fn compared(self: &Arc<Self>, request: Compare) -> Result<Known, String> {
         if self.state().peers.iter().all(|p| p.uuid != request.uuid) {
             return Err(format!("{} is not part of cluster", request.uuid));
         }
         let (manager, known) = (self.clone(), self.known());
-        // Bricks that are to start need not be waited for.
+        // Reply at once, without waiting for any bricks to start.
         tokio::spawn(async move { manager.import(request.known).await });
         Ok(known)
     }
 
-    /// Takes over what a peer knows better.
+    /// Adopts the parts of a peer's configuration that are newer.
     async fn import(self: &Arc<Self>, known: Known) {
         let (mut gone, mut new) = (vec![], vec![]);
+        let has_new_options = known.pool_options > self.state().pool_options;
         {
             let mut state = self.state();
+            if has_new_options {
+                state.pool_options = known.pool_options;
+            }
             for id in known.deleted {
                 let known = state.volumes.values().find(|v| v.id == id).map(|v| v.name.clone());
                 gone.extend(known.and_then(|name| state.volumes.remove(&name)));
                 state.deleted.insert(id);
             }
-            // What is locked is being changed here too, by the transaction that made it newer there.
+            // Skip a locked volume: the transaction that changed it on the peer is about to change
+            // it here too.
             let wanted =
                 |v: &Volume| !state.deleted.contains(&v.id) && !state.locks.contains_key(&v.name);
             for volume in known.volumes.into_iter().filter(wanted).collect::<Vec<_>>() {
-                let newer =
-                    state.volumes.get(&volume.name).is_none_or(|own| age(own) < age(&volume));
+                let newer = state
+                    .volumes
+                    .get(&volume.name)
+                    .is_none_or(|own| recency(own) < recency(&volume));
                 if newer {
                     let old = state.volumes.insert(volume.name.clone(), volume.clone());
                     new.push((old, volume));
                 }
             }
         }
-        if !gone.is_empty() || !new.is_empty() {
+        if has_new_options || !gone.is_empty() || !new.is_empty() {
             self.save();
         }
         for volume in &gone {
+            self.forget_task(&volume.name).await;
             self.follow(Some(volume), None, false).await;
         }
         for (old, volume) in &new {
             self.follow(old.as_ref(), Some(volume), false).await;
+            self.align_task(volume).await;
         }
     }
 }
 
-/// Of two definitions the one with more changes is newer. Of two that were changed apart from each other one wins, everywhere the same.
-fn age(volume: &Volume) -> (u64, u64) {
+/// Returns a key that orders definitions from old to new. The hash breaks ties, so that all servers
+/// pick the same one of two definitions that were changed independently.
+fn recency(volume: &Volume) -> (u64, u64) {
     (volume.version, xxh64(&crate::world::wire::encode(volume), 0))
 }

@@ -1,8 +1,8 @@
-//! A process that a manager looks after: started by it, or found running when the manager itself was started anew.
+//! A process that glusterd supervises, either started by it or adopted after a restart.
 //!
-//! Bricks outlive their manager, as GlusterFS's do: killing a manager does not touch the data. So each process has a
-//! pid file, and a manager that starts adopts what runs, having made sure by the command line that the number was not
-//! given to somebody else meanwhile.
+//! As in GlusterFS, bricks outlive glusterd, so killing glusterd does not interrupt file access.
+//! Each process has a pid file. A restarted glusterd adopts the process in that file after checking
+//! its command line, because the PID may have been reused.
 
 use std::ffi::OsString;
 use std::fs::{self, OpenOptions};
@@ -15,10 +15,10 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tokio_util::sync::CancellationToken;
 
-/// How often an adopted process is looked at.
-const LOOK: Duration = Duration::from_millis(300);
-/// How long a process has to end by itself when it is asked to.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// The interval at which an adopted process is polled.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
+/// How long a process may take to exit after a signal.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone)]
 pub struct Spec {
@@ -29,7 +29,7 @@ pub struct Spec {
     pub pid_file: PathBuf,
 }
 
-/// A running process, or one that has ended since.
+/// A handle to a process, which may have exited.
 #[derive(Debug, Clone)]
 pub struct Process {
     pub pid: i32,
@@ -37,7 +37,7 @@ pub struct Process {
 }
 
 impl Process {
-    /// Starts it, in a process group of its own.
+    /// Starts the process in its own process group.
     pub fn start(spec: &Spec) -> io::Result<Self> {
         for file in [&spec.log, &spec.pid_file] {
             file.parent().map_or(Ok(()), fs::create_dir_all)?;
@@ -59,10 +59,10 @@ impl Process {
         Ok(process)
     }
 
-    /// Finds it running by its pid file; `telling` must be among its arguments.
-    pub fn adopt(pid_file: &Path, telling: &str) -> Option<Self> {
+    /// Finds a running process by its pid file. `marker` must be one of its arguments.
+    pub fn adopt(pid_file: &Path, marker: &str) -> Option<Self> {
         let pid = fs::read_to_string(pid_file).ok()?.trim().parse().ok()?;
-        arguments(pid)?.iter().any(|word| word == telling).then(|| Self::watch(pid))
+        arguments(pid)?.iter().any(|word| word == marker).then(|| Self::watch(pid))
     }
 
     fn watch(pid: i32) -> Self {
@@ -70,14 +70,14 @@ impl Process {
         let ended = process.ended.clone();
         tokio::spawn(async move {
             while arguments(pid).is_some() {
-                tokio::time::sleep(LOOK).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
             ended.cancel();
         });
         process
     }
 
-    /// Whether it runs (or is stopped, but not ended).
+    /// Returns true if the process has not exited. A suspended process counts as alive.
     pub fn is_alive(&self) -> bool {
         !self.ended.is_cancelled() && arguments(self.pid).is_some()
     }
@@ -86,26 +86,26 @@ impl Process {
         self.ended.cancelled().await;
     }
 
-    /// The value of one of its arguments: `--port`.
+    /// Returns the argument that follows the flag `name`.
     pub fn argument(&self, name: &str) -> Option<String> {
         let args = arguments(self.pid)?;
         args.iter().skip_while(|a| *a != name).nth(1).cloned()
     }
 
-    /// Asks it to end, and after some patience ends it.
+    /// Sends SIGTERM, and SIGKILL if the process has not exited after five seconds.
     pub async fn stop(&self) {
         for signal in [Signal::SIGTERM, Signal::SIGKILL] {
             if !self.is_alive() || kill(Pid::from_raw(self.pid), signal).is_err() {
                 return;
             }
-            // A stopped process would not hear the first signal.
+            // A suspended process does not handle SIGTERM until it is resumed.
             let _ = kill(Pid::from_raw(self.pid), Signal::SIGCONT);
-            let _ = tokio::time::timeout(PATIENCE, self.ended()).await;
+            let _ = tokio::time::timeout(EXIT_TIMEOUT, self.ended()).await;
         }
     }
 }
 
-/// The arguments of a running process; `None` if there is none, or a zombie.
+/// Returns a process's arguments, or `None` if it does not exist or is a zombie.
 fn arguments(pid: i32) -> Option<Vec<String>> {
     let line = fs::read(format!("/proc/{pid}/cmdline")).ok().filter(|line| !line.is_empty())?;
     Some(line.split(|b| *b == 0).map(|arg| String::from_utf8_lossy(arg).into_owned()).collect())

@@ -1,100 +1,140 @@
-//! Whether a change of a volume is allowed by what a manager knows: the part of a transaction's validation that needs no disk. The
-//! refusals are GlusterFS's words and follow `volume start: gv0: failed: `.
+//! Validates a change against the definitions, without touching the disk.
+//!
+//! The error texts are those of GlusterFS, and follow a prefix such as `volume start: gv0: failed: `.
 
-use crate::volume::definition::{Brick, Status};
-use crate::volume::options;
+mod bricks;
 
-use super::change::{Change, Op};
+use super::change::{Change, Op, POOL};
 use super::state::State;
-use super::task::Task;
+use crate::i18n::Message;
+use crate::volume::definition::{Status, Volume};
+use crate::volume::options::{self, Settings};
 
 impl State {
-    /// Whether the change is allowed, as far as definitions tell.
+    /// Returns an error if the definitions do not allow the change.
     pub fn judge(&self, op: &Op) -> Result<(), String> {
         let name = &op.volume;
         if let Change::Create(volume) = &op.change {
-            let taken = self.volumes.contains_key(name);
-            let free = || self.judge_new_bricks(&volume.bricks, volume.replica, op.force);
-            return if taken { Err(format!("Volume {name} already exists")) } else { free() };
+            refuse_if(self.volumes.contains_key(name), format!("Volume {name} already exists"))?;
+            return bricks::check_new_sets(self, &volume.bricks, volume.replica, op.force);
+        }
+        let is_for_pool = name == POOL && matches!(op.change.name(), "set" | "reset");
+        if is_for_pool {
+            return check_options(None, &op.change);
         }
         let volume = self.volume(name)?;
         let is_started = volume.status == Status::Started;
-        let moves_files = self.tasks.get(name).is_some_and(Task::is_running);
-        Err(match &op.change {
-            Change::Start if is_started && !op.force => format!("Volume {name} already started"),
-            Change::Stop if !is_started && !op.force => {
-                format!("Volume {name} is not in the started state")
+        let running = self.tasks.get(name).filter(|task| task.is_running());
+        match &op.change {
+            Change::Start => {
+                refuse_if(is_started && !op.force, format!("Volume {name} already started"))
             }
-            Change::Stop if moves_files && !op.force => {
-                format!("rebalance session is in progress for the volume '{name}'")
-            }
-            Change::Delete if is_started => {
+            Change::Stop if op.force => Ok(()),
+            Change::Stop => match running {
+                _ if !is_started => Err(format!("Volume {name} is not in the started state")),
+                Some(task) if task.is_removal() => {
+                    Err(format!("remove-brick operation is in progress for the volume '{name}'"))
+                }
+                Some(_) => Err(format!("rebalance session is in progress for the volume '{name}'")),
+                None => Ok(()),
+            },
+            Change::Delete => refuse_if(
+                is_started,
                 format!(
                     "Volume {name} has been started.Volume needs to be stopped before deletion."
-                )
+                ),
+            ),
+            Change::Set(..) | Change::SetOptions(_) | Change::Reset(_) => {
+                check_options(Some(volume), &op.change)
             }
-            Change::Set(key, value) => {
-                return options::check(key, value).map_err(|e| e.to_string());
-            }
-            Change::AddBrick(_) if moves_files => {
-                format!(
-                    "Volume name {name} rebalance is in progress. Please retry after completion"
-                )
-            }
-            Change::AddBrick(bricks) => {
-                return self.judge_new_bricks(bricks, volume.replica, op.force);
-            }
-            Change::Rebalance { .. } if volume.set_count() < 2 => {
-                format!(
-                    "Volume {name} is not a distribute volume or contains only 1 brick.\nNot performing rebalance"
-                )
-            }
-            Change::Rebalance { .. } if !is_started => {
-                format!("Volume {name} needs to be started to perform rebalance")
-            }
-            Change::Rebalance { .. } if moves_files => {
-                format!("Rebalance on {name} is already started")
-            }
-            _ => return Ok(()),
-        })
+            Change::Rebalance { .. } => check_rebalance(volume, running.is_some()),
+            Change::StopRebalance => Ok(()),
+            Change::Profile(start) => match (Settings::of(volume).profile, start) {
+                (true, true) => Err(format!("Profile on Volume {name} is already started")),
+                (false, false) => Err(format!("Profile on Volume {name} is not started")),
+                _ => Ok(()),
+            },
+            Change::Bitrot(options) => check_bitrot(volume, options),
+            _ => bricks::check(self, volume, op),
+        }
     }
 
-    /// New bricks come in whole sets, and none may be, contain, or be contained by a brick that a volume has.
-    fn judge_new_bricks(
-        &self,
-        bricks: &[Brick],
-        replica: usize,
-        force: bool,
-    ) -> Result<(), String> {
-        let count = bricks.len();
-        if !count.is_multiple_of(replica) {
-            return Err(format!(
-                "Incorrect number of bricks supplied {count} with count {replica}"
-            ));
-        }
-        if !force && bricks.chunks(replica).any(shares_a_server) {
-            return Err(SAME_SERVER.into());
-        }
-        let owned: Vec<&Brick> = self.volumes.values().flat_map(|v| &v.bricks).collect();
-        let clash = bricks
-            .iter()
-            .find(|b| owned.iter().any(|o| o.peer == b.peer && overlap(&o.path, &b.path)));
-        clash.map_or(Ok(()), |brick| {
-            let name = brick.name();
-            Err(format!("Brick: {name} not available. Brick may be containing or be contained by an existing brick."))
-        })
+    /// Returns an error if the change needs server quorum and only `reachable` servers are up.
+    /// Changes that help to recover from a lost quorum are always allowed.
+    pub(super) fn check_quorum(&self, op: &Op, reachable: usize) -> Result<(), String> {
+        let is_exempt = match &op.change {
+            Change::Stop | Change::Delete | Change::Reset(_) => true,
+            Change::SetOptions(options) => {
+                options.iter().any(|(key, _)| key == "cluster.server-quorum-type")
+            }
+            _ => false,
+        };
+        let is_lost = self.volumes.get(&op.volume).is_some_and(|v| !self.has_quorum(v, reachable));
+        refuse_if(is_lost && !is_exempt, "Quorum not met. Volume operation not allowed.")
     }
 }
 
-const SAME_SERVER: &str = "Multiple bricks of a replicate volume are present on the same server. This setup is not optimal. Bricks should be on different nodes to have best fault tolerant configuration. Use 'force' at the end of the command if you want to override this behavior. ";
-
-/// Whether two bricks of a set are on one server.
-fn shares_a_server(set: &[Brick]) -> bool {
-    set.iter().enumerate().any(|(i, b)| set[..i].iter().any(|other| other.peer == b.peer))
+fn refuse_if(condition: bool, reason: impl ToString) -> Result<(), String> {
+    if condition { Err(reason.to_string()) } else { Ok(()) }
 }
 
-/// Whether one path is the other or lies in it.
-fn overlap(a: &str, b: &str) -> bool {
-    let inside = |outer: &str, inner: &str| std::path::Path::new(inner).starts_with(outer);
-    inside(a, b) || inside(b, a)
+fn check_options(volume: Option<&Volume>, change: &Change) -> Result<(), String> {
+    let check = |key: &str, value: &str| {
+        options::validate_for(volume, key, value).map(drop).map_err(|error| error.to_string())
+    };
+    match change {
+        Change::Set(key, value) => check(key, value),
+        Change::SetOptions(all) => all.iter().try_for_each(|(key, value)| check(key, value)),
+        Change::Reset(Some(key)) if options::row(key).is_none() && !key.starts_with("user.") => {
+            Err(format!("Option {key} does not exist\nDid you mean {}?", options::nearest(key)))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn check_rebalance(volume: &Volume, is_running: bool) -> Result<(), String> {
+    let name = &volume.name;
+    Err(if volume.set_count() < 2 {
+        format!(
+            "Volume {name} is not a distribute volume or contains only 1 brick.\n\
+             Not performing rebalance"
+        )
+    } else if volume.status != Status::Started {
+        format!("Volume {name} needs to be started to perform rebalance")
+    } else if volume.is_shrinking() {
+        format!(
+            "A remove-brick task on volume {name} is not yet committed. Either commit or stop the \
+             remove-brick task."
+        )
+    } else if is_running {
+        format!("Rebalance on {name} is already started")
+    } else {
+        return Ok(());
+    })
+}
+
+fn check_bitrot(volume: &Volume, options: &[(String, String)]) -> Result<(), String> {
+    let (name, is_enabled) = (&volume.name, Settings::of(volume).bitrot);
+    let sets = |key: &str, value: &str| options.iter().any(|(k, v)| k == key && v == value);
+    refuse_if(
+        volume.status != Status::Started,
+        "Volume is stopped, start volume before executing bit rot command.",
+    )?;
+    if sets("features.bitrot", "on") {
+        refuse_if(is_enabled, "Bitrot is already enabled")?;
+        // The scrub compares copies instead of checking signatures, so it needs two of them.
+        let copies = volume.replica - volume.arbiter;
+        return refuse_if(copies < 2, Message::new("gluster-bitrot-needs-copies"));
+    }
+    refuse_if(!is_enabled, format!("Bitrot is not enabled on volume {name}"))?;
+    match volume.option("features.scrub") == Some("pause") {
+        true => refuse_if(
+            sets("features.scrub", "pause"),
+            format!("Scrub is already paused for volume {name}"),
+        ),
+        false => refuse_if(
+            sets("features.scrub", "Active"),
+            format!("Scrub is not paused for volume {name}"),
+        ),
+    }
 }

@@ -1,14 +1,14 @@
-//! The manager itself: what it holds, and the sockets on which it is spoken to.
+//! The glusterd server: its shared state, its start-up and its request dispatch.
 //!
-//! One [`Manager`] is shared by all tasks. Its [`State`] is behind a lock that is never held while waiting; every change
-//! of the pool is stored before it is answered.
+//! All tasks share one [`Manager`]. Its [`State`] is behind a lock that is never held across an
+//! await. Every change is stored before the request is answered.
 
 use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::io;
+use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
@@ -17,14 +17,17 @@ use uuid::Uuid;
 
 use super::connection::{Caller, Incoming, Pusher, serve};
 use super::daemons::Daemons;
-use super::protocol::{CliChange, CliDetach, CliPeers, CliProbe, CliQuery, CliVolumes};
 use super::protocol::{
-    Commit, Compare, FriendRemove, FriendUpdate, Lock, Peer, Probe, Query, Stage, Unlock,
+    CliChange, CliDetach, CliPeers, CliPoolOptions, CliProbe, CliQuery, CliVolumes,
+};
+use super::protocol::{
+    Commit, Compare, FriendRemove, FriendUpdate, Lock, Peer, Probe, Query, Scrub, Stage, Unlock,
 };
 use super::server_paths::ServerPaths;
 use super::state::State;
-use super::store;
 use super::task::Task;
+use super::{groups, hooks, log, store};
+use crate::i18n::Message;
 use crate::volume::VolumeEvent;
 use crate::volume::definition::Status;
 use crate::volume::handshake::{Defrag, GetSpec, MANAGER_PORT, PortByBrick, Request};
@@ -33,13 +36,16 @@ use crate::world::reporter::{Introduction, Question};
 use crate::world::wire::{AS_IT_WAS, Ask, encode, socket_path};
 use crate::world::{Reporter, What};
 
-/// How long a manager waits for another's answer before it gives up.
+/// How long glusterd waits for a peer's reply.
 pub const PATIENCE: Duration = Duration::from_secs(120);
 
-/// How long a manager that starts waits for its peers before it serves the command line.
-const FIRST_CALLS: Duration = Duration::from_secs(1);
+/// How long a starting glusterd waits for its peers before it serves commands.
+const PEER_WAIT: Duration = Duration::from_secs(1);
+/// The same after a migration, when the peers have to be started first.
+const MIGRATED_PEER_WAIT: Duration = Duration::from_secs(10);
 
-/// How machines are reached when not directly: by the link switch. Every change is told, so that the connection is made anew.
+/// The machines that are reached through the link switch. Each change is sent to `changed`, so that
+/// the connection is reopened.
 #[derive(Clone)]
 struct Routes {
     by_machine: Arc<Mutex<HashMap<String, SocketAddr>>>,
@@ -47,7 +53,7 @@ struct Routes {
 }
 
 impl Routes {
-    /// The way to a machine, or to all of them (`*`).
+    /// Sets the route to a machine, or to all machines (`*`).
     fn set(&self, to: &str, via: Option<SocketAddr>) {
         let mut routes = self.by_machine.lock();
         let old = match via {
@@ -63,25 +69,33 @@ impl Routes {
 pub struct Manager {
     pub place: ServerPaths,
     pub daemons: Daemons,
-    /// Mounts, self-heal daemons and movers that keep a connection, each with what it asked for: `/gv0`.
+    /// The connected mounts, self-heal daemons and rebalance processes, each with the volume id
+    /// that it asked for (`/gv0`).
     pub clients: Mutex<Vec<(String, Pusher)>>,
     pub reporter: Reporter,
     state: Mutex<State>,
     pub links: Mutex<BTreeMap<Uuid, Arc<Caller>>>,
-    /// The peers to which some task keeps up the connection.
+    /// The peers for which a task is keeping a connection open.
     pub kept: Mutex<BTreeSet<Uuid>>,
     routes: Routes,
-    /// Cancelled when it has found its processes and called its peers: then it serves the command line.
-    begun: CancellationToken,
+    /// Cancelled when start-up is complete. Commands wait for it.
+    pub(super) ready: CancellationToken,
+    /// Held while bricks are stopped or started because of server quorum.
+    pub(super) quorum_change: tokio::sync::Mutex<()>,
+    /// The last scrub of each volume, by volume id.
+    pub(super) scrubs: Mutex<BTreeMap<Uuid, Scrub>>,
 }
 
 impl Manager {
-    /// Serves a server until the process ends.
+    /// Runs glusterd until the process exits.
     pub async fn serve(place: ServerPaths, network: TcpListener) -> io::Result<()> {
+        let is_migrating = store::has_version1(&place.state);
         let state = Mutex::new(store::open(&place.state)?);
+        groups::install(&place.state)?;
+        hooks::create_folders(&place.state)?;
         let (changed, rerouted) = mpsc::unbounded_channel();
         let routes = Routes { by_machine: Arc::default(), changed };
-        let reporter = report(&place, &routes);
+        let reporter = connect_to_keeper(&place, &routes);
         let manager = Arc::new(Self {
             place,
             daemons: Daemons::default(),
@@ -91,16 +105,19 @@ impl Manager {
             links: Mutex::default(),
             kept: Mutex::default(),
             routes,
-            begun: CancellationToken::new(),
+            ready: CancellationToken::new(),
+            quorum_change: tokio::sync::Mutex::default(),
+            scrubs: Mutex::default(),
         });
         tokio::spawn(manager.clone().reroute(rerouted));
         let answering = tokio::spawn(manager.clone().serve_machines(network));
-        manager.begin().await;
-        manager.begun.cancel();
+        manager.start_up(is_migrating).await;
+        manager.ready.cancel();
+        manager.schedule_scrubs();
         answering.await.map_err(io::Error::other)?
     }
 
-    /// What it knows. Never hold it while waiting.
+    /// Locks the state. Never hold the guard across an await.
     pub fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock()
     }
@@ -121,7 +138,7 @@ impl Manager {
         self.links.lock().get(&uuid).is_some_and(|l| !l.is_closed())
     }
 
-    /// Connects to another machine's manager, through the link switch when told so.
+    /// Connects to another machine's glusterd, through the link switch if a route is set.
     pub async fn dial(&self, host: &str) -> io::Result<Caller> {
         let routes = self.routes.by_machine.lock().clone();
         let address = match routes.get(host).or_else(|| routes.get("*")) {
@@ -131,41 +148,46 @@ impl Manager {
         Caller::dial(&self.place.name, (host, &format!("{host}/glusterd")), address).await
     }
 
-    /// Stores what it knows. A full disk is told in the log; the change stands in memory.
+    /// Stores the state. If that fails, the error is logged and the change remains in memory.
     pub fn save(&self) {
-        if let Err(e) = store::save(&self.place.state, &self.state()) {
-            self.log('E', &format!("what was changed could not be stored: {e}"));
+        let (dir, state) = (&self.place.state, self.state());
+        let saved = store::save(dir, &state);
+        if let Err(e) = saved.and_then(|()| store::export(dir, &self.place.name, &state)) {
+            self.log('E', &format!("Failed to store the configuration: {e}"));
         }
     }
 
-    /// Tells the keeper who is in the pool.
+    /// Reports the pool's members to the keeper.
     pub fn tell_pool(&self) {
         let peers = self.state().peers.clone();
         let peers = peers.iter().map(|p| (p.hostname.clone(), self.is_connected(p.uuid))).collect();
-        self.tell(VolumeEvent::Pool { peers });
+        self.report(VolumeEvent::Pool { peers });
     }
 
-    /// Tells the keeper what a volume is now.
+    /// Reports a volume's current definition to the keeper.
     pub fn tell_volume(&self, name: &str) {
         let volume = self.state().volumes.get(name).cloned();
-        self.tell(match volume {
+        self.report(match volume {
             Some(volume) => VolumeEvent::Volume(Box::new(volume)),
             None => VolumeEvent::Deleted { volume: name.into() },
         });
     }
 
-    /// Tells the keeper how far a task is here.
+    /// Reports this server's progress in a task to the keeper.
     pub fn tell_task(&self, task: &Task) {
-        self.tell(VolumeEvent::Task { progress: task.progress.clone() });
+        self.report(VolumeEvent::Task { progress: task.progress.clone() });
     }
 
-    fn tell(&self, happening: VolumeEvent) {
-        self.reporter.report(None, What::Volume(happening));
+    fn report(&self, event: VolumeEvent) {
+        self.reporter.report(None, What::Volume(event));
     }
 
-    /// Writes a line to the log (standard error of the role). `level`: `I`, `W`, `E`.
+    /// Writes a line to `glusterd.log`. `level` is `I`, `W`, `E` or `C`.
     pub fn log(&self, level: char, text: &str) {
-        eprintln!("{level} {text}");
+        let line =
+            format!("[{}] {level} 0-management: {}\n", log::timestamp(), log::one_line(text));
+        // A full disk must not stop glusterd.
+        let _ = log::open(&self.place.log).and_then(|mut file| file.write_all(line.as_bytes()));
     }
 
     async fn serve_machines(self: Arc<Self>, network: TcpListener) -> io::Result<()> {
@@ -179,7 +201,7 @@ impl Manager {
         }
     }
 
-    /// Makes connections anew whose way has changed.
+    /// Reopens the connections whose route has changed.
     async fn reroute(self: Arc<Self>, mut changed: mpsc::UnboundedReceiver<String>) {
         while let Some(machine) = changed.recv().await {
             let concerned = |peer: &Peer| ["*", &peer.hostname].contains(&&*machine);
@@ -189,9 +211,15 @@ impl Manager {
         }
     }
 
-    /// What a manager does first: finds its processes, starts those that are missing, and calls its peers. In a world that
-    /// goes on as it was, a brick that is missing was dead before.
-    async fn begin(self: &Arc<Self>) {
+    /// Adopts running processes, starts missing ones and connects to the peers. When a saved world
+    /// is reopened, a missing brick was already dead, so it stays dead.
+    async fn start_up(self: &Arc<Self>, is_migrating: bool) {
+        let (name, uuid) = (&self.place.name, self.uuid());
+        self.log('I', &format!("Started running glusterd version 10.3 on {name} ({uuid})"));
+        self.save();
+        if is_migrating {
+            self.start_migrated_peers();
+        }
         let as_it_was = std::env::var_os(AS_IT_WAS).is_some();
         let volumes: Vec<_> = self.state().volumes.values().cloned().collect();
         for volume in &volumes {
@@ -203,16 +231,19 @@ impl Manager {
             })
             .await;
         }
-        self.run_healer_as_needed().await;
+        self.reconcile().await;
         self.keep_all_peers();
         let peers: Vec<Uuid> = self.state().peers.iter().map(|p| p.uuid).collect();
-        self.until_connected(&peers, FIRST_CALLS).await;
+        let wait = if is_migrating { MIGRATED_PEER_WAIT } else { PEER_WAIT };
+        self.until_connected(&peers, wait).await;
         self.announce().await;
+        self.enforce_server_quorum().await;
+        self.resume_tasks().await;
     }
 
     async fn answer(self: Arc<Self>, incoming: Incoming) -> Vec<u8> {
         if incoming.kind.starts_with("CLI_") {
-            self.begun.cancelled().await;
+            self.ready.cancelled().await;
         }
         macro_rules! by_kind {
             ($($request:ty => $answer:expr),* $(,)?) => {
@@ -221,7 +252,7 @@ impl Manager {
                         Ok(request) => encode(&$answer(request).await),
                         Err(e) => encode(&Err::<(), String>(e)),
                     },)*
-                    other => encode(&Err::<(), String>(format!("a manager does not understand {other}"))),
+                    other => encode(&Err::<(), String>(format!("unknown request {other}"))),
                 }
             };
         }
@@ -230,8 +261,11 @@ impl Manager {
             FriendUpdate => |r| self.updated(r),
             FriendRemove => |r| self.removed(r),
             Compare => |r| self.compared(r),
-            Lock => |r: Lock| async move { self.state().lock(&r.volume, r.by, std::time::Instant::now()) },
-            Unlock => |r: Unlock| async move { self.state().unlock(&r.volume, r.by); Ok::<(), String>(()) },
+            Lock => |r: Lock| async move { self.state().lock(&r.volume, r.by, Instant::now()) },
+            Unlock => |r: Unlock| async move {
+                self.state().unlock(&r.volume, r.by);
+                Ok::<(), String>(())
+            },
             Stage => |r: Stage| async move { self.stage(&r.op) },
             Commit => |r: Commit| async move { self.commit(&r.op).await },
             Query => |r: Query| async move { self.report_on(&r.volume, &r.about).await },
@@ -243,6 +277,7 @@ impl Manager {
             CliPeers => |_| async move { Ok::<_, String>(self.peers()) },
             CliChange => |r: CliChange| async move { self.transact(r.op).await },
             CliVolumes => |r: CliVolumes| async move { self.volumes(r.name.as_deref()) },
+            CliPoolOptions => |_| async move { Ok::<_, String>(self.state().pool_options.clone()) },
             CliQuery => |r: CliQuery| async move { self.collect(&r.query).await },
         }
     }
@@ -250,12 +285,12 @@ impl Manager {
     fn port_of(&self, path: &str) -> Result<u16, String> {
         self.daemons
             .port(path)
-            .ok_or_else(|| format!("no brick {path} runs on {}", self.place.name))
+            .ok_or_else(|| format!("brick {path} is not running on {}", self.place.name))
     }
 }
 
-/// Connects to the keeper, if there is one; its questions are about routes alone.
-fn report(place: &ServerPaths, routes: &Routes) -> Reporter {
+/// Connects to the keeper, if there is one. The keeper sends glusterd only route changes.
+fn connect_to_keeper(place: &ServerPaths, routes: &Routes) -> Reporter {
     let name = format!("{}/glusterd", place.name);
     let listen = Some(SocketAddr::new(place.ip, MANAGER_PORT));
     let introduction = Introduction {
@@ -273,7 +308,7 @@ fn report(place: &ServerPaths, routes: &Routes) -> Reporter {
                 Ok(serde_json::Value::Null)
             }
             Ask::Words(words) => {
-                Err(format!("glusterd does not understand {words:?}; ask `gluster`"))
+                Err(Message::new("gluster-use-cli").with("words", words.join(" ")).to_string())
             }
             _ => Ok(serde_json::Value::Null),
         };

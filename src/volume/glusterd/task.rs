@@ -1,7 +1,8 @@
-//! The task that a volume may have: a rebalance.
+//! A volume's rebalance or remove-brick task.
 //!
-//! Each server that has bricks runs a process of its own for it and keeps that process's figures; `status` collects
-//! them from everywhere. It is stored, so that it outlives the manager.
+//! Each server that has an affected brick runs its own rebalance process and stores that process's
+//! progress, so the task survives a restart of glusterd. `status` collects the progress from all
+//! servers.
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -10,30 +11,35 @@ use crate::volume::handshake::{Defrag, DefragState};
 
 use super::change::DefragMode;
 
-/// A task as one server knows it.
+/// One server's view of a task.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Task {
     /// The same on all servers.
     pub id: Uuid,
     pub mode: DefragMode,
-    /// This server's part.
+    /// This server's progress.
     pub progress: Defrag,
 }
 
 impl Task {
-    /// A task that has just begun here; `works`: whether this server has a part in it.
+    /// Creates a new task. `works` is true if this server takes part in it.
     pub fn begin(volume: &str, id: Uuid, mode: DefragMode, works: bool) -> Self {
         let state = if works { DefragState::InProgress } else { DefragState::NotStarted };
         Self { id, mode, progress: Defrag { volume: volume.into(), state, ..Defrag::default() } }
     }
 
-    /// Whether this server still works on it.
+    /// Returns true for a remove-brick task, and false for a rebalance.
+    pub(crate) fn is_removal(&self) -> bool {
+        self.mode == DefragMode::RemoveBrick
+    }
+
+    /// Returns true if this server is still working on the task.
     pub fn is_running(&self) -> bool {
         self.progress.state == DefragState::InProgress
     }
 }
 
-/// `completed`, or `fix-layout completed`: a state as `status` shows it.
+/// Returns a state as `status` shows it: `completed` or `fix-layout completed`.
 pub fn state_label(mode: DefragMode, state: DefragState) -> String {
     let word = state.word();
     let is_partial = mode == DefragMode::FixLayout && state != DefragState::NotStarted;

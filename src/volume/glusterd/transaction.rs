@@ -1,29 +1,31 @@
-//! A change of the pool's volumes: lock, stage, commit, unlock, on this manager and on every connected one.
+//! Runs a change on this server and all connected peers: lock, stage, commit, unlock.
 //!
-//! Peers that are not connected are skipped; they catch up when they come back ([`super::peer`]). A refusal while
-//! staging changes nothing anywhere. A failure while committing is told, and leaves what was done: as in GlusterFS.
+//! Disconnected peers are skipped, and catch up when they return ([`super::peer`]). If staging
+//! fails, nothing changes on any server. As in GlusterFS, a failed commit is reported but not
+//! rolled back.
 
 use std::sync::Arc;
 
 use futures::future::join_all;
 use uuid::Uuid;
 
-use super::change::{Change, Op, birth_options};
+use super::change::{Change, Op, Removal, birth_options};
 use super::connection::{CallError, Caller};
 use super::hosts::server_name;
 use super::protocol::Peer;
 use super::protocol::{Commit, Lock, Stage, Unlock};
 use super::server::{Manager, PATIENCE};
-use crate::volume::definition::Brick;
+use crate::volume::definition::{Brick, Volume};
 use crate::volume::handshake::Request;
+use crate::volume::options;
 
 type Links = Vec<(Peer, Arc<Caller>)>;
 
-/// The answer to a request that timed out, as the command line shows it.
+/// The text that `gluster` prints when a request times out.
 const TIMED_OUT: &str = "Error : Request timed out";
 
 impl Manager {
-    /// Carries out a change that was asked for here; gives the task that was begun.
+    /// Runs a transaction. Returns the id of the task that it started, if any.
     pub async fn transact(self: &Arc<Self>, mut op: Op) -> Result<Option<Uuid>, String> {
         self.complete(&mut op)?;
         let (links, by) = (self.connected(), self.uuid());
@@ -35,10 +37,10 @@ impl Manager {
         let unlock = Unlock { by, volume: op.volume.clone() };
         join_all(links.iter().map(|(_, link)| link.call(&unlock, PATIENCE))).await;
         self.state().unlock(&op.volume, by);
-        outcome.map(|()| match op.change {
-            Change::Rebalance { task, .. } => Some(task),
-            _ => None,
-        })
+        if let Err(why) = &outcome {
+            self.log('E', &format!("volume {} {} failed: {why}", op.change.name(), op.volume));
+        }
+        outcome.map(|()| op.change.new_task().map(|(id, _)| id))
     }
 
     async fn lock_peers(&self, links: &Links, op: &Op, by: Uuid) -> Result<(), String> {
@@ -55,10 +57,11 @@ impl Manager {
     }
 
     async fn stage_and_commit(self: &Arc<Self>, links: &Links, op: &Op) -> Result<(), String> {
+        self.state().check_quorum(op, links.len() + 1)?;
         self.stage(op)?;
         let stage = Stage { op: op.clone() };
         self.ask_peers(links, &stage, |host, refused| match op.change {
-            Change::Create(_) | Change::Stop | Change::Delete | Change::Set(..) => {
+            _ if matches!(op.change.name(), "create" | "stop" | "delete" | "set" | "reset") => {
                 format!("Staging failed on {host}. Error: {refused}")
             }
             _ => format!("Pre Validation failed on {host}. {refused}"),
@@ -76,12 +79,13 @@ impl Manager {
         .map(drop)
     }
 
-    /// Asks all peers at once; the first failure counts. A peer that is lost meanwhile is skipped.
+    /// Sends a request to all peers concurrently, and returns the first failure if there is one. A
+    /// peer that disconnects meanwhile is skipped.
     pub(super) async fn ask_peers<R: Request>(
         &self,
         links: &Links,
         request: &R,
-        words: impl Fn(&str, String) -> String,
+        describe: impl Fn(&str, String) -> String,
     ) -> Result<Vec<(String, R::Reply)>, String> {
         let asked = links
             .iter()
@@ -89,33 +93,62 @@ impl Manager {
         let mut replies = vec![];
         for (peer, outcome) in join_all(asked).await {
             match outcome {
-                Ok(reply) => replies.push((peer.hostname.clone(), reply)),
+                Ok(reply) => replies.push((peer.shown_name().to_owned(), reply)),
                 Err(CallError::Disconnected) => {}
                 Err(CallError::TimedOut) => return Err(TIMED_OUT.into()),
-                Err(CallError::Refused(text)) => return Err(words(&peer.hostname, text)),
+                Err(CallError::Refused(text)) => return Err(describe(peer.shown_name(), text)),
             }
         }
         Ok(replies)
     }
 
-    /// Fills in what the command line does not know: identities of peers, volumes and tasks.
+    /// Fills in what the `gluster` command cannot know: the ids of peers, volumes and tasks.
     fn complete(&self, op: &mut Op) -> Result<(), String> {
+        let volume = self.state().volumes.get(&op.volume).cloned().unwrap_or_default();
+        op.change = normalized(op.change.clone(), &volume);
         match &mut op.change {
             Change::Create(volume) => {
                 volume.id = Uuid::new_v4();
                 volume.options = birth_options(volume.replica);
                 self.find_owners(&mut volume.bricks)
             }
-            Change::AddBrick(bricks) => self.find_owners(bricks),
+            Change::AddBrick(bricks) | Change::AddReplicas { bricks, .. } => {
+                self.find_owners(bricks)
+            }
             Change::Rebalance { task, .. } => {
                 *task = Uuid::new_v4();
                 Ok(())
+            }
+            Change::RemoveBrick { bricks, step, task, .. } => {
+                *task = Uuid::new_v4();
+                bricks.iter_mut().for_each(|brick| identify(&volume, brick));
+                // Only a brick's own server can move its files and confirm that none is left.
+                let needs_owner = matches!(step, Removal::Start | Removal::Commit);
+                match bricks.iter().find(|brick| needs_owner && self.is_down(brick.peer)) {
+                    Some(brick) => Err(format!("Host node of the brick {} is down", brick.name())),
+                    None => Ok(()),
+                }
+            }
+            Change::ReplaceBrick { old, new } | Change::ResetBrick { old, new: Some(new) } => {
+                identify(&volume, old);
+                self.find_owners(std::slice::from_mut(new))
+            }
+            Change::ResetBrick { old, new: None } => {
+                identify(&volume, old);
+                let is_down = self.is_down(old.peer);
+                if is_down { Err(format!("Host {} not connected", old.host)) } else { Ok(()) }
             }
             _ => Ok(()),
         }
     }
 
-    /// Finds out which manager each new brick's host is.
+    /// Returns true if `uuid` is a peer that is not connected.
+    fn is_down(&self, uuid: Uuid) -> bool {
+        let is_peer = self.state().peers.iter().any(|peer| peer.uuid == uuid);
+        is_peer && !self.is_connected(uuid)
+    }
+
+    /// Sets the peer UUID of each new brick from its host name.
     fn find_owners(&self, bricks: &mut [Brick]) -> Result<(), String> {
         for brick in bricks {
             if self.place.is_here(&brick.host) {
@@ -123,12 +156,45 @@ impl Manager {
                 continue;
             }
             let unknown = || format!("Host {} is not in 'Peer in Cluster' state", brick.host);
-            let peer = self.state().peer(&server_name(&brick.host)).cloned().ok_or_else(unknown)?;
+            let hostname = server_name(&brick.host);
+            let peer = self.state().peer(&hostname).cloned().ok_or_else(unknown)?;
             if !self.is_connected(peer.uuid) {
                 return Err(format!("Host {} not connected", brick.host));
             }
             brick.peer = peer.uuid;
         }
         Ok(())
+    }
+}
+
+/// Returns the canonical form of a change: options have their full keys, and an `add-brick` that
+/// repeats the volume's replica count adds whole sets.
+fn normalized(change: Change, volume: &Volume) -> Change {
+    let full = |key: String| options::row(&key).map_or(key, |row| row.key.to_owned());
+    match change {
+        Change::Set(key, value) => Change::SetOptions(vec![(full(key), value)]),
+        Change::SetOptions(all) => {
+            Change::SetOptions(all.into_iter().map(|(key, value)| (full(key), value)).collect())
+        }
+        Change::Reset(key) => Change::Reset(key.map(full)),
+        Change::AddReplicas { bricks, replica, arbiter }
+            if replica == volume.replica && arbiter <= volume.arbiter =>
+        {
+            Change::AddBrick(bricks)
+        }
+        other => other,
+    }
+}
+
+/// Replaces a brick that the user typed with the volume's own entry for it. The user may have
+/// typed another name of the same server. An unknown brick is left for validation to refuse.
+fn identify(volume: &Volume, typed: &mut Brick) {
+    let exact = volume.bricks.iter().find(|brick| brick.is(typed));
+    let by_alias = || {
+        let mut same_path = volume.bricks.iter().filter(|brick| brick.path == typed.path);
+        same_path.find(|brick| server_name(&brick.host) == server_name(&typed.host))
+    };
+    if let Some(brick) = exact.or_else(by_alias) {
+        *typed = brick.clone();
     }
 }

@@ -158,7 +158,7 @@ fn matches_host(pattern: &str, name: &str) -> bool {
     let in_network = || {
         let (network, bits) = pattern.split_once('/')?;
         let bits = bits.parse::<u32>().ok().filter(|bits| *bits <= 32)?;
-        let number = |text: &str| text.parse::<std::net::Ipv4Addr>().ok().map(u32::from);
+        let number = |text: &str| text.parse::<core::net::Ipv4Addr>().ok().map(u32::from);
         Some(u64::from(number(network)? ^ number(name)?) >> (32 - bits) == 0)
     };
     in_network().unwrap_or_else(|| matches_wildcard(pattern.as_bytes(), name.as_bytes()))
