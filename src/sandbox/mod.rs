@@ -43,13 +43,16 @@ pub mod inherited;
 pub mod init;
 pub mod launch;
 pub mod machines;
+pub(crate) mod netlink;
 pub mod network;
 pub mod private_root;
 pub mod probe;
 pub mod seccomp;
 pub mod server;
 pub mod shims;
+pub(crate) mod working_folder;
 pub mod world_folder;
+pub(crate) mod world_storage;
 
 use std::path::PathBuf;
 
