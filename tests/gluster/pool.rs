@@ -1,4 +1,4 @@
-//! Four servers side by side on one machine, each with an address and a folder of its own.
+//! Four servers side by side on one machine, each with its own address and folder.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -10,10 +10,10 @@ mod network;
 
 /// The program under test.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_terrarium");
-/// As long as the real folder of the bricks, so that tables keep their columns.
+/// Stands for the pool's folder in transcripts. It has the same length, so tables stay aligned.
 const SHOWN: &str = "/tmp/golden";
 
-/// Servers `server1`…`server4`; their processes end with the value.
+/// The servers `server1` to `server4`. Dropping the pool kills their processes.
 pub struct Pool {
     root: PathBuf,
     /// The first three bytes of their addresses.
@@ -21,7 +21,7 @@ pub struct Pool {
 }
 
 impl Pool {
-    /// Four servers on which nothing runs yet.
+    /// Creates four servers with nothing running on them.
     pub fn new() -> Self {
         let loopback = network::own();
         let number = loopback
@@ -36,17 +36,18 @@ impl Pool {
         Self { root, loopback }
     }
 
-    /// A command of the program as `server`.
+    /// Returns a command that runs the program on `server`.
     pub fn command(&self, server: &str, words: &[&str]) -> Command {
         let mut command = Command::new(PROGRAM);
         command.args(words).env("TERRARIUM_SERVER", server).env("TERRARIUM_ROOT", &self.root);
         command
+            .env("TERRARIUM_LANGUAGE", "en")
             .env("TERRARIUM_LOOPBACK", &self.loopback)
             .env("TERRARIUM_KEEPER", self.root.join("nobody"));
         command
     }
 
-    /// Runs it with `input`.
+    /// Runs the program on `server` with `input` as its standard input.
     pub fn run(&self, server: &str, words: &[&str], input: &str) -> Output {
         let mut command = self.command(server, words);
         let mut child = command
@@ -59,9 +60,13 @@ impl Pool {
         child.wait_with_output().unwrap()
     }
 
-    /// Runs `SERVER COMMAND [<<< INPUT]` and gives what it said, as transcripts write it. Besides the program's tools there are
-    /// `mkdir`, `touch` and `rm` for the folder of the bricks, `kill WHAT` for processes whose arguments hold a word, `sh LINE`
-    /// in the pool's folder, and `until REGEX COMMAND`, which repeats a command until its output fits and shows nothing.
+    /// Runs `SERVER COMMAND [<<< INPUT]` and returns its output in transcript form. Besides the
+    /// program's tools, these commands exist:
+    ///
+    /// - `mkdir`, `touch` and `rm` take a path.
+    /// - `kill WORD` kills the server's processes that have WORD as an argument.
+    /// - `sh LINE` runs a shell command in the pool's folder.
+    /// - `until REGEX COMMAND` silently repeats a command until its output matches.
     pub fn say(&self, line: &str) -> String {
         let (line, input) = line
             .split_once(" <<<")
@@ -110,7 +115,7 @@ impl Pool {
             .collect()
     }
 
-    /// Kills this pool's processes that have a word among their arguments, and waits until they are gone.
+    /// Kills a server's processes that have `word` as an argument, and waits until they exit.
     pub fn kill(&self, server: &str, word: &str) -> String {
         let own = format!("TERRARIUM_SERVER={server}");
         let chosen: Vec<i32> = self
@@ -119,13 +124,13 @@ impl Pool {
             .filter(|(_, args, env)| args.iter().any(|a| a == word) && env.contains(&own))
             .map(|(pid, ..)| pid)
             .collect();
-        assert!(!chosen.is_empty(), "nothing of {server} has {word} among its arguments");
+        assert!(!chosen.is_empty(), "no process of {server} has the argument {word}");
         chosen.iter().for_each(|pid| kill(*pid));
         until("the killed processes are gone", || chosen.iter().all(|pid| !is_alive(*pid)));
         String::new()
     }
 
-    /// This pool's processes: id, arguments, environment.
+    /// Returns the PID, arguments and environment of each of the pool's processes.
     pub fn processes(&self) -> Vec<(i32, Vec<String>, Vec<String>)> {
         let own = format!("TERRARIUM_ROOT={}", self.root.display());
         let pids = std::fs::read_dir("/proc").unwrap().flatten();
@@ -138,7 +143,7 @@ impl Pool {
         .collect()
     }
 
-    /// The logs of the managers, for a test that fails.
+    /// Returns every server's `glusterd.log`, for the message of a failing test.
     pub fn logs(&self) -> String {
         let log = |n: u32| {
             let path = self.root.join(format!("server{n}/log/glusterd.log"));
@@ -155,7 +160,7 @@ impl Pool {
 impl Drop for Pool {
     fn drop(&mut self) {
         let _ = nix::mount::umount2(&self.root.join("mnt"), nix::mount::MntFlags::MNT_DETACH);
-        // Managers first: one that lives may start what is being ended.
+        // Repeat, because a glusterd that is still alive may start new processes.
         for _ in 0..3 {
             self.processes().into_iter().for_each(|(pid, ..)| kill(pid));
         }
@@ -166,11 +171,11 @@ impl Drop for Pool {
     }
 }
 
-/// Waits for a condition, at most a minute.
+/// Waits at most a minute for a condition.
 pub fn until(what: &str, mut holds: impl FnMut() -> bool) {
     let deadline = Instant::now() + Duration::from_secs(60);
     while !holds() {
-        assert!(Instant::now() < deadline, "waited in vain: {what}");
+        assert!(Instant::now() < deadline, "timed out waiting for: {what}");
         std::thread::sleep(Duration::from_millis(20));
     }
 }
@@ -190,7 +195,7 @@ fn words(pid: i32, file: &str) -> Option<Vec<String>> {
     Some(words.map(|w| String::from_utf8_lossy(w).into_owned()).collect())
 }
 
-/// A blank at the end of a line is shown, and so is an empty line.
+/// Makes a trailing space and an empty line visible.
 fn mark(line: &str) -> String {
     match line.strip_suffix(' ') {
         Some(rest) => format!("{rest}␠"),
@@ -199,7 +204,7 @@ fn mark(line: &str) -> String {
     }
 }
 
-/// Ids and process ids are shown by a word.
+/// Replaces UUIDs and PIDs with placeholders.
 fn normal(line: &str) -> String {
     let uuid =
         regex::Regex::new("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}").unwrap();
