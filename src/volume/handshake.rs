@@ -34,7 +34,11 @@ pub trait Request: Serialize + DeserializeOwned {
 
 /// Declares request structs and implements `Request` for each.
 macro_rules! requests {
-    ($($(#[$attr:meta])* $name:ident { $($(#[$doc:meta])* $field:ident : $type:ty),* $(,)? } = $kind:literal => $reply:ty;)*) => {
+    ($(
+        $(#[$attr:meta])*
+        $name:ident { $($(#[$doc:meta])* $field:ident : $type:ty),* $(,)? }
+            = $kind:literal => $reply:ty;
+    )*) => {
         $(
             $(#[$attr])*
             #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -135,23 +135,23 @@ fn server_text(report: &Report) -> String {
 mod tests {
     use super::*;
 
-    /// The captured shape: a server that found something names the gfid, the brick and the path.
     #[test]
-    fn what_was_found_is_the_captured_shape() {
-        let bad =
+    fn a_corrupt_copy_is_listed_with_its_gfid_brick_and_path() {
+        let corrupt =
             vec![("1607253e-9bb2-4f1d-8ce6-399e5e8af015".into(), "/srv/b/1".into(), "/f".into())];
-        let scrub = ScrubReport {
+        let scrub = Scrub {
             files: 2,
             skipped: 1,
-            ended: 1_795_465_018,
+            finished: 1_795_465_018,
             seconds: 1,
-            bad,
+            corrupt,
             ..Default::default()
         };
-        let report = Report { host: "localhost".into(), scrub: Some(scrub), ..Report::default() };
-        let expected = "\n=========================================================\n\nNode: localhost\n\n\
-            Number of Scrubbed files: 2\n\nNumber of Skipped files: 1\n\n\
-            Last completed scrub time: 2026-11-23 20:16:58 +0000\n\nDuration of last scrub (D:M:H:M:S): 0:0:0:1\n\n\
+        let report = Report { host: "localhost".into(), scrub, ..Report::default() };
+        let expected = "\n=========================================================\n\n\
+            Node: localhost\n\nNumber of Scrubbed files: 2\n\nNumber of Skipped files: 1\n\n\
+            Last completed scrub time: 2026-11-23 20:16:58 +0000\n\n\
+            Duration of last scrub (D:M:H:M:S): 0:0:0:1\n\n\
             Error count: 1\n\nCorrupted object's [GFID]:\n\n\
             1607253e-9bb2-4f1d-8ce6-399e5e8af015 ==> BRICK: /srv/b/1\n path: /f\n\n";
         assert_eq!(server_text(&report), expected);

@@ -21,7 +21,8 @@ const COMMITTED: &str = "Check the removed bricks to ensure all files are migrat
     removed brick. ";
 const STOPPED: &str = "'remove-brick' process may be in the middle of a file migration.\nThe \
     process will be fully stopped once the migration of the file is complete.\nPlease check \
-    remove-brick process for completion before doing any further brick related tasks on the volume.";
+    remove-brick process for completion before doing any further brick related tasks on the \
+    volume.";
 
 pub fn add(session: &Session, words: &[&str]) -> Outcome {
     let (name, rest) = words.split_first().ok_or(Failure::Usage)?;

@@ -221,7 +221,16 @@ mod tests {
             state: DefragState::InProgress,
             ..Defrag::default()
         };
-        let expected = "                                    Node Rebalanced-files          size       scanned      failures       skipped               status  run time in h:m:s\n                               ---------      -----------   -----------   -----------   -----------   -----------         ------------     --------------\n                                   node2                5       10Bytes            48             0             0            completed        0:00:00\n                               localhost               16       56Bytes            58             0             0          in progress        0:00:01\n";
+        let expected = concat!(
+            "                                    Node Rebalanced-files          size",
+            "       scanned      failures       skipped               status  run time in h:m:s\n",
+            "                               ---------      -----------   -----------",
+            "   -----------   -----------   -----------         ------------     --------------\n",
+            "                                   node2                5       10Bytes",
+            "            48             0             0            completed        0:00:00\n",
+            "                               localhost               16       56Bytes",
+            "            58             0             0          in progress        0:00:01\n",
+        );
         let mode = DefragMode::Rebalance;
         assert_eq!(
             table(&[report("node2", mode, done), report("localhost", mode, runs)]),

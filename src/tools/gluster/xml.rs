@@ -105,24 +105,18 @@ fn whole(children: Vec<Node>) -> String {
 mod tests {
     use super::*;
 
-    /// The shapes that scripts parse: empty, text, children, text and children.
     #[test]
     fn elements_are_written_as_gluster_writes_them() {
         let brick = leaf("brick", "node1:/b")
             .with("uuid", "u")
             .and(vec![leaf("name", "node1:/b"), leaf("isArbiter", 0)]);
         let text = success(vec![node("volInfo", vec![brick, leaf("odd", "a<b")])]);
-        let expected = "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n<cliOutput>\n  <opRet>0</opRet>\n  \
-            <opErrno>0</opErrno>\n  <opErrstr/>\n  <volInfo>\n    \
-            <brick uuid=\"u\">node1:/b<name>node1:/b</name><isArbiter>0</isArbiter></brick>\n    <odd>a&lt;b</odd>\n  \
-            </volInfo>\n</cliOutput>\n";
+        let expected = "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n\
+            <cliOutput>\n  <opRet>0</opRet>\n  <opErrno>0</opErrno>\n  <opErrstr/>\n  <volInfo>\n    \
+            <brick uuid=\"u\">node1:/b<name>node1:/b</name><isArbiter>0</isArbiter></brick>\n    \
+            <odd>a&lt;b</odd>\n  </volInfo>\n</cliOutput>\n";
         assert_eq!(text, expected);
     }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
 
     #[test]
     fn names_cannot_inject_markup() {

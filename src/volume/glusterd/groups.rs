@@ -32,7 +32,7 @@ const GROUPS: [(&str, &str); 3] = [
     ),
 ];
 
-/// Writes the standard groups. A file that exists is left alone, because the user may have edited it.
+/// Writes the standard groups. An existing file is left alone, because the user may have edited it.
 pub(super) fn install(store: &Path) -> io::Result<()> {
     fs::create_dir_all(store.join("groups"))?;
     for (name, options) in GROUPS {

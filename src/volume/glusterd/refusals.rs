@@ -1,6 +1,6 @@
 //! Validates a change against the definitions, without touching the disk.
 //!
-//! The error texts are those of GlusterFS, and follow a prefix such as `volume start: gv0: failed: `.
+//! The error texts are those of GlusterFS. They follow a prefix like `volume start: gv0: failed:`.
 
 mod bricks;
 

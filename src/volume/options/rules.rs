@@ -59,7 +59,8 @@ fn op_version(value: &str) -> Option<String> {
         }
         Some(n) => {
             format!(
-                "Required op-version ({n}) should not be equal or lower than current cluster op-version (100000)."
+                "Required op-version ({n}) should not be equal or lower than current cluster \
+                 op-version (100000)."
             )
         }
     })
@@ -70,9 +71,6 @@ fn volume_error(volume: &Volume, key: &str, value: &str) -> Option<String> {
     match key {
         _ if REPLICATE_ONLY.contains(&key) && !volume.is_replicated() => {
             Some(format!("Cannot set {key} for a non-replicate volume."))
-        }
-        "cluster.self-heal-daemon" if !volume.is_replicated() => {
-            Some(format!("Volume {} is not of replicate type", volume.name))
         }
         "cluster.quorum-count" => match number() {
             None => {
@@ -103,12 +101,16 @@ fn volume_error(volume: &Volume, key: &str, value: &str) -> Option<String> {
             let path = volume.bricks.first().map_or("", |brick| brick.path.as_str());
             let (short, fine) = (&key[5..], value.split(',').all(is_address));
             (!fine).then(|| {
-                format!("option auth.addr.{path}.{short} {value}: '{value}' is not a valid internet-address-list")
+                format!(
+                    "option auth.addr.{path}.{short} {value}: '{value}' is not a valid \
+                     internet-address-list"
+                )
             })
         }
         "locks.mandatory-locking" if !matches!(value, "off" | "file" | "forced" | "optimal") => {
             Some(format!(
-                "Invalid option value '{value}': Available options are 'off', 'file', 'forced' or 'optimal'"
+                "Invalid option value '{value}': Available options are 'off', 'file', 'forced' or \
+                 'optimal'"
             ))
         }
         "transport.listen-backlog" => match number() {
@@ -130,10 +132,12 @@ fn throttle(key: &str, value: &str) -> Option<String> {
         _ if matches!(value, "lazy" | "normal" | "aggressive") => None,
         Ok(n) if n > 0 => None,
         Ok(_) => Some(format!(
-            "{key} should be within range of 0 and maximum number of cores available (cores available - 2)"
+            "{key} should be within range of 0 and maximum number of cores available (cores \
+             available - 2)"
         )),
         Err(_) => Some(format!(
-            "{key} should be {{lazy|normal|aggressive}} or a number up to number of cores available (cores available - 2)"
+            "{key} should be {{lazy|normal|aggressive}} or a number up to number of cores \
+             available (cores available - 2)"
         )),
     }
 }
@@ -165,10 +169,6 @@ mod tests {
         assert_eq!(
             refusal(Some(&plain), "data-self-heal", "on"),
             "Cannot set cluster.data-self-heal for a non-replicate volume."
-        );
-        assert_eq!(
-            refusal(Some(&plain), "cluster.self-heal-daemon", "off"),
-            "Volume gv0 is not of replicate type"
         );
         assert_eq!(
             refusal(Some(&three), "cluster.quorum-count", "5"),
