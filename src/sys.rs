@@ -1,4 +1,5 @@
-//! System calls on files that the standard library and `nix` do not have, or not as branches and bricks want them.
+//! File system calls that the standard library and `nix` lack, or that branches and bricks need in
+//! a different form.
 
 use std::ffi::{CStr, c_char};
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd, RawFd};
@@ -26,17 +27,17 @@ pub fn open_at<P: ?Sized + NixPath>(
     )
 }
 
-/// What has extended attributes. A link at the end of a name or path has its own.
+/// The target of an extended-attribute call. A final symbolic link is not followed.
 #[derive(Debug, Clone, Copy)]
 pub enum Of<'a> {
-    /// Of all the fastest.
+    /// An open file, which is the fastest.
     File(BorrowedFd<'a>),
     Name(BorrowedFd<'a>, &'a Path),
     Path(&'a Path),
 }
 
 impl Of<'_> {
-    /// Does something by the call that fits: for an open file, for a name in a directory, for a path.
+    /// Calls the variant that fits the target: an open file, a name in a directory, or a path.
     fn call(
         self,
         file: impl Fn(RawFd) -> libc::ssize_t,
@@ -58,7 +59,8 @@ impl Of<'_> {
     }
 }
 
-/// Whether the kernel knows attributes by directory and name (Linux 6.13 and later): twice as fast as by path.
+/// Returns true if the kernel has the `*xattrat` calls (Linux 6.13). They are twice as fast as
+/// going through a path in `/proc`.
 fn has_xattrat() -> bool {
     static KNOWN: std::sync::OnceLock<bool> = std::sync::OnceLock::new();
     *KNOWN.get_or_init(|| {
@@ -92,7 +94,7 @@ fn args(value: *const u8, size: usize, flags: i32) -> XattrArgs {
     }
 }
 
-/// Gives ever larger buffers to a call that fills them, until one is large enough.
+/// Calls `call` with a small buffer, and retries with the maximum size if that is too small.
 fn filled(first: usize, call: impl Fn(*mut u8, usize) -> Result<usize>) -> Result<Vec<u8>> {
     let mut buffer = vec![0_u8; first];
     loop {
@@ -110,7 +112,7 @@ fn filled(first: usize, call: impl Fn(*mut u8, usize) -> Result<usize>) -> Resul
 /// The value of an attribute.
 pub fn get_xattr<K: ?Sized + NixPath>(of: Of<'_>, key: &K) -> Result<Vec<u8>> {
     let get = |key: *const c_char, b: *mut u8, n| {
-        // SAFETY: the buffer is as long as said, here and below; all else are C strings.
+        // SAFETY: the buffer has the given length, and the other pointers are C strings.
         of.call(
             |file| unsafe { libc::fgetxattr(file, key, b.cast(), n) },
             |dir, name| unsafe {
@@ -169,7 +171,7 @@ pub fn read_at(file: impl AsFd, offset: u64, size: usize) -> Result<Vec<u8>> {
     let mut data: Vec<u8> = Vec::with_capacity(size);
     while data.len() < size {
         let at = libc::off_t::try_from(offset + data.len() as u64).map_err(|_| Errno::EINVAL)?;
-        // SAFETY: the spare room is as long as said, and only what was filled is taken over.
+        // SAFETY: the spare capacity has the given length, and only filled bytes are added.
         let n = unsafe {
             libc::pread(
                 file.as_fd().as_raw_fd(),
@@ -196,7 +198,7 @@ pub fn write_at(file: impl AsFd, mut offset: u64, mut data: &[u8]) -> Result<()>
     Ok(())
 }
 
-/// sync_file_range(2): begins to write these bytes to the disk and waits for nothing. Only a hint: what it says is not asked.
+/// Starts writing a range to disk without waiting (sync_file_range(2)). Errors are ignored.
 pub fn begin_sync(file: impl AsFd, offset: u64, size: usize) {
     let (at, n) = (offset as libc::off64_t, size as libc::off64_t);
     // SAFETY: numbers only.
@@ -213,7 +215,8 @@ pub fn sync(file: impl AsFd, data: bool) -> Result<()> {
     if data { fdatasync(file) } else { fsync(file) }
 }
 
-/// Signals from a process's `/proc/PID/status`, one bit each: `SigCgt:`, `SigBlk:`, …; `None`: there is no such process.
+/// Returns a signal mask, such as `SigCgt:`, from `/proc/PID/status`, or `None` if the process does
+/// not exist.
 pub fn signals(process: impl std::fmt::Display, mask: &str) -> Option<u64> {
     let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
     u64::from_str_radix(status.lines().find_map(|line| line.strip_prefix(mask))?.trim(), 16).ok()
@@ -223,19 +226,19 @@ pub fn signals(process: impl std::fmt::Display, mask: &str) -> Option<u64> {
 pub struct RawEntry<'a> {
     pub name: &'a [u8],
     pub ino: u64,
-    /// Where the next one is.
+    /// The offset of the next entry.
     pub cookie: u64,
     /// `DT_…`.
     pub kind: u8,
 }
 
-/// getdents64(2): the next entries from the directory's position on; `false` at its end. `.` and `..` are left out.
+/// Reads the next entries with getdents64(2), without `.` and `..`. Returns false at the end.
 pub fn each_entry(
     dir: impl AsFd,
     buffer: &mut [u64],
     mut each: impl FnMut(RawEntry<'_>),
 ) -> Result<bool> {
-    // SAFETY: the buffer is as long as said and aligned to 8.
+    // SAFETY: the buffer has the given length and is aligned to 8 bytes.
     let n = unsafe {
         libc::syscall(
             libc::SYS_getdents64,
@@ -263,7 +266,7 @@ pub fn each_entry(
 /// An entry of a directory.
 pub struct Dirent {
     pub name: Vec<u8>,
-    /// Where the next one is.
+    /// The offset of the next entry.
     pub cookie: u64,
     /// `DT_…`.
     pub kind: u8,

@@ -1,10 +1,13 @@
-//! The union through the kernel: the homework's own lines and what must hold around them, each test in a mount namespace
-//! of its own, as root. Without root or /dev/fuse a test is skipped, with words.
+//! Tests the union through the kernel, starting with the homework's commands. Each test runs as
+//! root in its own mount namespace, and is skipped without root or /dev/fuse.
+
+#[path = "common/skip.rs"]
+mod skip;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// A directory to work in, with `mount.aufs` and its kin in `/usr/sbin`, in a private mount namespace.
+/// Installs `mount.aufs` and the other helpers in `/usr/sbin` and defines the assertions.
 const PROLOGUE: &str = r#"
 set -e
 mount --make-rprivate /
@@ -13,12 +16,12 @@ mount -t tmpfs none sbin && mkdir sbin/u sbin/w
 for n in mount.aufs umount.aufs mount.fuse.aufs umount.fuse.aufs; do ln -s "$TERRARIUM" sbin/u/$n; done
 sbin=$(readlink -f /sbin)
 mount -t overlay none -o lowerdir=$sbin,upperdir=$PWD/sbin/u,workdir=$PWD/sbin/w $sbin
-is() { [ "$2" = "$3" ] || { echo "$1: got '$2', hoped for '$3'" >&2; exit 1; }; }
+is() { [ "$2" = "$3" ] || { echo "$1: got '$2', expected '$3'" >&2; exit 1; }; }
 soon() { until [ "$(eval "$1" 2>/dev/null | xargs)" = "$2" ]; do [ $SECONDS -lt 100 ] || { echo "$1 never gave $2" >&2; exit 1; }; done; }
 no() { if "$@" 2>err; then echo "worked, but should not: $*" >&2; exit 1; fi; }
 "#;
 
-fn why_not(script: &str) -> Option<&'static str> {
+fn skip_reason(script: &str) -> Option<&'static str> {
     let root = Command::new("id").arg("-u").output().is_ok_and(|o| o.stdout == b"0\n");
     match (root, Path::new("/dev/fuse").exists()) {
         (false, _) => Some("not root"),
@@ -30,11 +33,10 @@ fn why_not(script: &str) -> Option<&'static str> {
     }
 }
 
-/// Runs a story; fails with what it said.
-fn story(name: &str, script: &str) {
-    if let Some(why) = why_not(script) {
-        eprintln!("skipped: {why}");
-        return;
+/// Runs a shell script, and fails with its error output.
+fn run_script(name: &str, script: &str) {
+    if let Some(why) = skip_reason(script) {
+        return skip::skip(why);
     }
     let dir: PathBuf =
         std::env::temp_dir().join(format!("terrarium-union-{name}-{}", std::process::id()));
@@ -51,13 +53,13 @@ fn story(name: &str, script: &str) {
         .output()
         .expect("unshare and bash");
     let _ = std::fs::remove_dir_all(&dir);
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{name}: {}\n{said}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{name}: {}\n{stderr}", output.status);
 }
 
 #[test]
 fn the_homeworks_three_branches() {
-    story(
+    run_script(
         "three",
         r#"
 mkdir Branch-0 Branch-1 Branch-2 MountPoint
@@ -79,7 +81,7 @@ is "nothing is left mounted" "$(ls MountPoint)" ""
 
 #[test]
 fn the_homeworks_container_read_only_first_and_then_with_a_writable_branch() {
-    story(
+    run_script(
         "container",
         r#"
 mkdir -p aufstest1/rootfs/etc aufstest2/rootfs aufstest2/writable; echo base > aufstest1/rootfs/etc/name
@@ -101,7 +103,7 @@ umount aufstest2/rootfs
 
 #[test]
 fn branches_come_and_go_while_it_is_mounted() {
-    story(
+    run_script(
         "remount",
         r#"
 mkdir b0 b1 b2; echo 2 > b2/two; mkdir b2/only; echo x > b2/only/x
@@ -128,8 +130,8 @@ umount mnt
 }
 
 #[test]
-fn what_is_changed_in_a_branch_directly_is_seen() {
-    story(
+fn direct_changes_in_a_branch_are_visible() {
+    run_script(
         "direct",
         r#"
 mkdir b0 b1; echo old > b1/f; mkdir b1/d; echo x > b1/d/x
@@ -150,10 +152,11 @@ umount mnt
     );
 }
 
-/// Whole directories come and go in the branches, and marks on them: what the kernel remembers of names below is looked up anew.
+/// When directories or markers are added to or removed from a branch, cached names below them are
+/// looked up again.
 #[test]
-fn directories_that_come_and_go_in_a_branch_are_merged_anew() {
-    story(
+fn directories_changed_directly_are_merged_again() {
+    run_script(
         "regroup",
         r#"
 mkdir -p b0 b1/d/e; echo low > b1/d/f; echo low > b1/d/e/g; mkdir -p x/e; echo new > x/f; echo new > x/e/g; echo new > x/more
@@ -176,8 +179,8 @@ umount mnt
 }
 
 #[test]
-fn a_full_branch_fails_the_write_and_leaves_nothing_half() {
-    story(
+fn a_full_branch_fails_the_write_and_leaves_no_partial_copy() {
+    run_script(
         "full",
         r#"
 mkdir small b1; mount -t tmpfs -o size=64k none small; mkdir small/b0
@@ -194,7 +197,7 @@ umount mnt
 
 #[test]
 fn killed_in_the_middle_of_a_copy_up_nothing_is_half_visible() {
-    story(
+    run_script(
         "killed",
         r#"
 mkdir b0 b1; mount -t tmpfs none b0; mkdir b0/up
@@ -215,8 +218,8 @@ umount mnt
 }
 
 #[test]
-fn an_ordinary_caller_is_held_to_the_modes() {
-    story(
+fn permissions_apply_to_an_ordinary_user() {
+    run_script(
         "modes",
         r#"
 chmod 755 .; mkdir b0 b1; chmod 755 b0 b1; echo secret > b1/secret; chmod 600 b1/secret; mkdir b1/open; chmod 777 b1/open
@@ -234,7 +237,7 @@ umount mnt
 
 #[test]
 fn a_file_that_is_only_read_or_was_written_a_moment_ago_can_be_executed_in_its_branch() {
-    story(
+    run_script(
         "busy",
         r#"
 mkdir b0 b1; cp /bin/true b1/read; cp /bin/true b1/written
@@ -247,14 +250,14 @@ until b1/written 2>/dev/null; do :; done
 cp /bin/true mnt/new
 umount mnt
 b0/new
-is "nobody serves it any more" "$(pgrep -f "mount.aufs none $PWD/mnt" | wc -l)" 0
+is "the daemon has exited" "$(pgrep -f "mount.aufs none $PWD/mnt" | wc -l)" 0
 "#,
     );
 }
 
 #[test]
 fn a_remount_to_read_only_reaches_the_kernel() {
-    story(
+    run_script(
         "readonly",
         r#"
 mkdir b0 b1; echo old > b0/f
@@ -275,7 +278,7 @@ umount mnt
 
 #[test]
 fn more_directories_than_descriptors_are_walked_renamed_and_removed() {
-    story(
+    run_script(
         "many",
         r#"
 ulimit -n 1024
@@ -297,8 +300,8 @@ umount mnt
 }
 
 #[test]
-fn nobody_waits_for_the_copy_of_a_big_file_but_who_wants_it() {
-    story(
+fn a_large_copy_up_does_not_block_other_operations() {
+    run_script(
         "big",
         r#"
 mkdir b0 b1
@@ -320,12 +323,14 @@ umount mnt
 }
 
 #[test]
-fn what_is_written_to_a_file_that_is_being_made_is_seen_by_its_readers() {
-    story(
+fn readers_see_each_write_to_a_new_file() {
+    run_script(
         "made",
         r#"
 mkdir b0 b1
-mount -t aufs -o br=b0:b1 none mnt
+for option in rw direct_create; do
+rm -f b0/made
+mount -t aufs -o br=b0:b1,$option none mnt
 perl -e '
 use Fcntl;
 sysopen(W, "mnt/made", O_RDWR|O_CREAT|O_EXCL) or die "made: $!";
@@ -349,14 +354,16 @@ die $why if $why;
 '
 is "on the branch" "$(stat -c %s b0/made)" 50000
 umount mnt
+done
 "#,
     );
 }
 
-/// A program that removes names while it lists them gets them all, although the directory comes to the upper branch at the first.
+/// A program that removes entries while listing them sees each one, although the first removal
+/// copies the directory up.
 #[test]
 fn names_are_removed_while_they_are_listed() {
-    story(
+    run_script(
         "listed",
         r#"
 mkdir -p b0 b1/d; for i in $(seq 1000); do : > b1/d/n$i; done
@@ -373,11 +380,11 @@ umount mnt
     );
 }
 
-/// Of a large directory that is only listed, few attributes are remembered and its names alone are watched; whatever is changed
-/// in the branch shows all the same.
+/// For a large directory that is only listed, few attributes are cached and only its names are
+/// watched. Direct changes must still be visible.
 #[test]
 fn a_large_directory_that_is_only_listed_shows_direct_changes() {
-    story(
+    run_script(
         "large",
         r#"
 mkdir -p b0 b1/d; for i in $(seq 1000); do echo > b1/d/n$i; done
@@ -386,7 +393,7 @@ is "listed" "$(ls -f mnt/d | wc -l)" 1002
 touch b1/d/more; soon 'ls -f mnt/d | wc -l' 1003
 rm b1/d/more; soon 'ls -f mnt/d | wc -l' 1002
 umount mnt; mount -t aufs -o br=b0:b1 none mnt
-is "listed anew" "$(ls -f mnt/d | wc -l)" 1002
+is "listed again" "$(ls -f mnt/d | wc -l)" 1002
 for i in $(seq 1000); do echo x >> b1/d/n$i; done
 soon 'find mnt/d -size -3c -type f | wc -l' 0
 is "and all are found" "$(find mnt/d -size 3c | wc -l)" 1000
@@ -395,11 +402,11 @@ umount mnt
     );
 }
 
-/// The times of a directory tell when its names changed, wherever that was: a copy-up leaves them alone, a new name on a lower
-/// writable branch shows. And its link count is that of a directory with as many directories in it.
+/// A directory's mtime changes when its entries change on any branch, but not on a copy-up. Its
+/// link count matches its number of subdirectories.
 #[test]
 fn a_directorys_times_and_links_are_those_of_one_directory() {
-    story(
+    run_script(
         "dirs",
         r#"
 mkdir -p b0/merged b1/d/sub b1/merged/sub b2; echo old > b1/d/f; touch -d @1000 b1/d
@@ -419,10 +426,10 @@ umount mnt
     );
 }
 
-/// What was read of a rr branch stays as it was read, whatever else is changed and listed.
+/// Cached data from an `rr` branch stays cached, whatever else is changed or listed.
 #[test]
-fn a_rr_branch_is_taken_at_its_word() {
-    story(
+fn an_rr_branch_is_assumed_not_to_change() {
+    run_script(
         "rr",
         r#"
 mkdir b0 b1 b2; echo old | tee b1/a b2/b b2/c b2/d >/dev/null
@@ -437,10 +444,11 @@ umount mnt
     );
 }
 
-/// What an ordinary user copies into a set-id file takes the bits away, as a write does; and `trusted.*` names are not for him.
+/// `copy_file_range` by an ordinary user clears set-id bits like a write, and ordinary users do not
+/// see `trusted.*` attributes.
 #[test]
 fn an_ordinary_caller_copies_into_a_file_and_lists_attributes_as_on_any_file_system() {
-    story(
+    run_script(
         "ordinary",
         r#"
 chmod 755 .; mkdir b0 b1; chmod 755 b0 b1; echo source > b1/source; echo x > b1/set; chmod 6777 b1/set
@@ -452,14 +460,168 @@ f, t = os.open("mnt/source", os.O_RDONLY), os.open("mnt/set", os.O_RDWR)
 os.copy_file_range(f, t, 3)'
 is "no set-id bits" "$(stat -c %a mnt/set)" 777
 chown 0:1234 mnt/set; chmod 2666 mnt/set; as sh -c 'echo x >> mnt/set'
-is "he is in the group of a file that is not executable" "$(stat -c %a mnt/set)" 2666
+is "a member of the group keeps set-group-id" "$(stat -c %a mnt/set)" 2666
 chgrp 0 mnt/set; chmod 2666 mnt/set; as sh -c 'echo x >> mnt/set'
-is "he is not" "$(stat -c %a mnt/set)" 666
+is "a non-member clears it" "$(stat -c %a mnt/set)" 666
 python3 -c 'import os; os.removexattr("mnt/source", "system.posix_acl_access")'
 python3 -c 'import os; os.setxattr("mnt/source", "trusted.t", b"1"); os.setxattr("mnt/source", "user.u", b"1")'
 names="import os; print(sorted(os.listxattr('mnt/source')))"
 is "root" "$(python3 -c "$names")" "['trusted.t', 'user.u']"
 is "a user" "$(as $py -c "$names")" "['user.u']"
+umount mnt
+"#,
+    );
+}
+
+#[test]
+fn passthrough_writes_work_while_the_daemon_is_stopped() {
+    run_script(
+        "passthrough",
+        r#"
+mkdir b0 b1; echo low > b1/low
+if ! mount -t aufs -o br=b0=rw:b1=ro,passthrough none mnt 2>err; then grep "passthrough: " err; exit; fi
+for p in $(grep -lF "$PWD/mnt" /proc/[0-9]*/cmdline); do
+    p=${p%/cmdline}; [ "$(readlink $p/exe)" = "$(readlink -f $TERRARIUM)" ] && daemon=${p#/proc/}
+done
+exec 7> mnt/new; echo one >&7; exec 8< mnt/new
+kill -STOP $daemon
+timeout 5 sh -c 'echo two >&7; dd bs=99 count=1 <&8' > seen || { kill -CONT $daemon; exit 1; }
+kill -CONT $daemon
+is "written without the daemon" "$(cat seen)" "$(printf 'one\ntwo')"
+is "the others see it" "$(cat mnt/new; stat -c %s mnt/new)" "$(printf 'one\ntwo\n8')"
+no mount -o remount,mod:$PWD/b0=ro mnt
+no mount -o remount,del:$PWD/b0 mnt
+exec 7>&- 8<&-
+exec 8< mnt/low; echo more >> mnt/low
+is "an open lower file follows its copy" "$(cat <&8)" "$(printf 'low\nmore')"
+exec 8<&-; echo again >> mnt/low
+is "the copy uses passthrough" "$(cat mnt/low b0/low)" "$(printf 'low\nmore\nagain\nlow\nmore\nagain')"
+is "the lower one stays" "$(cat b1/low)" low
+umount mnt
+mount -t aufs -o br=b1=ro,passthrough none mnt; exec 8< mnt/low
+no mount -o remount,prepend:$PWD/b0=rw mnt
+exec 8<&-; umount mnt
+mount -t aufs -o br=b0:b1 none mnt
+no mount -o remount,passthrough mnt
+umount mnt
+"#,
+    );
+}
+
+#[test]
+fn a_file_that_is_open_with_passthrough_stays_on_its_branch() {
+    run_script(
+        "pinned",
+        r#"
+mkdir b0 b1; echo old > b0/target; echo src > b1/source
+if ! mount -t aufs -o br=b0=rw:b1=rw,passthrough none mnt 2>err; then grep "passthrough: " err; exit; fi
+exec 7>> mnt/source
+no python3 -c 'import os; os.rename("mnt/source", "mnt/target")'
+grep -q "cross-device" err
+echo more >&7
+is "the same file" "$(cat mnt/source)" "$(printf 'src\nmore')"
+exec 7>&-
+until python3 -c 'import os; os.rename("mnt/source", "mnt/target")'; do [ $SECONDS -lt 100 ]; done
+is "it can move once it is closed" "$(cat b0/target)" "$(printf 'src\nmore')"
+umount mnt
+"#,
+    );
+}
+
+/// A kernel without `FUSE_HAS_EXPIRE_ONLY` detaches the mounts below every name that it evicts.
+#[test]
+fn mounts_inside_the_union_survive_changes_on_an_old_kernel() {
+    run_script(
+        "expire",
+        r#"
+mkdir -p b0 b1/a/proc b2/a; echo low | tee b1/f b1/a/g >/dev/null; touch b1/bound; echo host > host
+echo new | tee b2/f b2/added >/dev/null
+TERRARIUM_FUSE_NO_EXPIRE_ONLY=1 mount -t aufs -o br=b0:b1 none mnt
+mount -t tmpfs none mnt/a/proc; echo kept > mnt/a/proc/x; mount --bind host mnt/bound
+is "before" "$(cat mnt/f mnt/a/g | xargs)" "low low"; no cat mnt/added
+mount -o remount,add:1:$PWD/b2=ro mnt
+is "changed names" "$(cat mnt/f mnt/added | xargs)" "new new"
+is "mounts after a remount" "$(cat mnt/a/proc/x mnt/bound | xargs)" "kept host"
+chmod 750 b1/a/proc; touch b1/bound; mkdir b0/a; echo up > b0/a/g; soon 'cat mnt/a/g' up
+rm b0/a/g; soon 'cat mnt/a/g' low
+is "mounts after direct changes" "$(cat mnt/a/proc/x mnt/bound | xargs)" "kept host"
+umount mnt/a/proc mnt/bound mnt
+"#,
+    );
+}
+
+#[test]
+fn the_root_directory_can_be_a_read_only_branch() {
+    run_script(
+        "root",
+        r#"
+mkdir up; echo original > file
+no mount -t aufs -o br=up=rw:/=rw none mnt
+mount -t aufs -o br=up=rw:/=ro none mnt
+echo changed > mnt$PWD/file
+is "copied up" "$(cat file up$PWD/file | xargs)" "original changed"
+is "masked directories are empty" "$(find mnt$PWD/mnt mnt$PWD/up mnt/proc -mindepth 1)" ""
+mount -t proc proc mnt/proc
+is "it can be a root" "$(chroot mnt cat $PWD/file)" changed
+umount mnt/proc mnt
+"#,
+    );
+}
+
+#[test]
+fn copy_on_open_copies_or_moves_to_the_nearest_writable_branch() {
+    run_script(
+        "coo",
+        r#"
+mkdir -p b0 b1 coo/d moo; echo c > coo/c; echo m > moo/m
+mount -t aufs -o br=b0=rw:b1=rw:coo=ro+coo_all:moo=rw+moo none mnt
+is "content" "$(cat mnt/c mnt/m mnt/m | xargs)" "c m m"; ls mnt/d
+is "branches" "$(echo b0/* b1/* coo/* moo/*)" "b0/* b1/c b1/d b1/m coo/c coo/d moo/*"
+umount mnt; mount -t aufs -o br=b0:b1 none mnt
+no mount -o remount,append:$PWD/coo=ro+coo_reg mnt
+umount mnt
+"#,
+    );
+}
+
+#[test]
+fn sum_noplink_nolwh_shwh_and_icex_have_their_effects() {
+    run_script(
+        "options",
+        r#"
+mkdir b0 b1 ram; mount -t tmpfs -o size=1m none b0; mount -t tmpfs -o size=2m none b1
+echo old | tee b1/a b1/gone >/dev/null; ln b1/a b1/b
+mount -t aufs -o br=b0=rw+nolwh:b1,sum,noplink none mnt
+is "sum" "$(df -k --output=size mnt | tail -1 | xargs)" 3072
+cat mnt/a mnt/b >/dev/null; echo new > mnt/a
+soon 'cat mnt/a mnt/b' "new old"
+rm mnt/gone; is "nolwh" "$(stat -c %h b0/.wh.gone)" 1
+no ls mnt/.wh.gone
+mount -o remount,shwh,nosum mnt
+ls -a mnt | grep -qx .wh.gone; ls mnt/.wh.gone
+is "nosum" "$(df -k --output=size mnt | tail -1 | xargs)" 1024
+umount mnt
+# ramfs has no extended attributes.
+mount -t ramfs none ram; python3 -c 'import os; os.setxattr("b1/b", "trusted.t", b"1")'
+mount -t aufs -o br=ram:b1 none mnt
+no touch mnt/b
+mount -o remount,mod:$PWD/ram=rw+icextr mnt; touch mnt/b; [ -f ram/b ]
+umount mnt
+"#,
+    );
+}
+
+/// The branch file is replaced behind the union's back, so a read request would see the new data.
+#[test]
+fn a_new_file_is_read_back_from_the_page_cache() {
+    run_script(
+        "cached",
+        r#"
+mkdir b0
+mount -t aufs -o br=b0,udba=none none mnt
+head -c 1048576 /dev/urandom > data; dd if=data of=mnt/f bs=64k status=none
+dd if=/dev/zero of=b0/f bs=64k count=16 conv=notrunc status=none
+cmp data mnt/f
 umount mnt
 "#,
     );

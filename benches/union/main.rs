@@ -1,12 +1,13 @@
-//! `cargo bench --bench union`: the union beside its peers, on the same trees, in one run.
+//! `cargo bench --bench union` compares the union with its peers on the same trees in one run.
 //!
-//! Every peer shows a fresh writable branch over one read-only branch that all share; the plain directory (`native`) is a copy
-//! of that. A *group* of rows is measured on a mount of its own, so that `first` means what it says: nothing of that mount
-//! was asked before; what lies below is warm. In each round every group is measured on all peers, in an order drawn anew;
-//! the table gives the median of the rounds. Ratios are to kernel overlayfs where it runs, else to the plain directory.
+//! Each peer mounts an empty writable branch over a shared read-only branch. The plain directory
+//! (`native`) is a copy of that branch. Each *group* of rows gets a new mount, so a `first` row has
+//! cold mount caches while the underlying files are warm. Every round measures each group on all
+//! peers in random order, and the table shows the median. Ratios are relative to kernel overlayfs
+//! if it is available, and otherwise to the plain directory.
 //!
-//! As root the mounts are made in a mount namespace of the bench's own; as an ordinary user in a user namespace as well, in
-//! which that user is root. What is not installed, or cannot be had there, is left out and said.
+//! The benchmark uses its own mount namespace and, for an ordinary user, a user namespace. A peer
+//! that is not installed or cannot run is skipped with a message.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -28,27 +29,29 @@ use row::{GROUPS, Group, On};
 use table::Table;
 use tree::Scale;
 
-/// Measures the union mount beside the plain directory, kernel overlayfs, fuse-overlayfs and mergerfs.
+/// Measures the union mount beside the plain directory, kernel overlayfs, fuse-overlayfs and
+/// mergerfs.
 ///
 /// Example: cargo bench --bench union -- --rows stat,readdir --peers overlayfs,ours
 #[derive(Parser)]
 struct Args {
-    /// A tenth of everything.
+    /// Only check that the benchmark runs: one round on small trees.
     #[arg(long)]
     quick: bool,
-    /// How often each row is measured; the table gives the median.
-    #[arg(long, default_value_t = 3)]
-    rounds: usize,
-    /// Only these groups of rows: start, stat, readdir, readdirstat, grep, read, write, small, untar, copyup, unlink.
+    /// Number of rounds; the table shows the median [default: 3, or 1 with --quick]
+    #[arg(long)]
+    rounds: Option<usize>,
+    /// Only these groups of rows: start, stat, readdir, readdirstat, grep, read, write, small,
+    /// untar, copyup, unlink.
     #[arg(long, value_delimiter = ',')]
     rows: Vec<String>,
     /// Only these peers: native, overlayfs, fuse-overlayfs, mergerfs, ours.
     #[arg(long, value_delimiter = ',')]
     peers: Vec<String>,
-    /// How direct changes are noticed by ours: notify, reval, none.
+    /// The udba option of our mount: notify, reval or none.
     #[arg(long, default_value = "notify")]
     udba: String,
-    /// Where to make the trees; not on an overlay.
+    /// Directory for the trees; it must not be on an overlay.
     #[arg(long, default_value = "/var/tmp")]
     dir: PathBuf,
     /// The table as JSON.
@@ -76,15 +79,15 @@ fn run(args: &Args) -> Result<(), String> {
     let made = tree::make(&base, &scale).map_err(|e| format!("{}: {e}", base.display()));
     let table = made.map(|()| measure(args, &base, &scale, &groups, peers));
     let _ = fs::remove_dir_all(&base);
-    let table = table?;
+    let (table, ours_failed) = table?;
     match args.json {
         true => println!("{}", table.json(&args.udba, root)),
         false => table.print(&args.udba, root),
     }
-    Ok(())
+    if ours_failed { Err("our own mount failed".into()) } else { Ok(()) }
 }
 
-/// Those of `all` that are named; all when none is.
+/// Returns the named items, or all items if none is named.
 fn chosen<T>(
     named: &[String],
     all: Vec<T>,
@@ -92,20 +95,22 @@ fn chosen<T>(
 ) -> Result<Vec<T>, String> {
     if let Some(unknown) = named.iter().find(|n| !all.iter().any(|t| name(t) == **n)) {
         let known: Vec<&str> = all.iter().map(&name).collect();
-        return Err(format!("there is no `{unknown}`; there are {}", known.join(", ")));
+        return Err(format!("unknown name `{unknown}`; choose from {}", known.join(", ")));
     }
     Ok(all.into_iter().filter(|t| named.is_empty() || named.iter().any(|n| n == name(t))).collect())
 }
 
+/// Runs all rounds. Returns the table, and whether our own mount failed.
 fn measure(
     args: &Args,
     base: &Path,
     scale: &Scale,
     groups: &[&Group],
     mut peers: Vec<Peer>,
-) -> Table {
+) -> (Table, bool) {
+    let mut ours_failed = false;
     let mut table = Table::new(groups, &peers);
-    for round in 1..=args.rounds.max(1) {
+    for round in 1..=args.rounds.unwrap_or(if args.quick { 1 } else { 3 }).max(1) {
         for group in groups {
             peers.shuffle(&mut rand::rng());
             for peer in peers.clone() {
@@ -116,7 +121,8 @@ fn measure(
                 match once(peer, group, base, scale, &args.udba) {
                     Ok(seconds) => table.add(peer, group, &seconds),
                     Err(why) => {
-                        eprintln!("\r\x1b[K{}: left out: {}: {why}", peer.name(), group.key);
+                        eprintln!("\r\x1b[K{}: skipped: {}: {why}", peer.name(), group.key);
+                        ours_failed |= peer == Peer::Ours;
                         peers.retain(|p| *p != peer);
                     }
                 }
@@ -124,7 +130,7 @@ fn measure(
         }
     }
     eprint!("\r\x1b[K");
-    table
+    (table, ours_failed)
 }
 
 /// Measures a group on a fresh mount of a peer.

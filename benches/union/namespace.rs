@@ -1,11 +1,12 @@
-//! Mounts of our own: nothing of the bench is seen or left outside.
+//! A private mount namespace, so that the benchmark's mounts are not visible or left behind.
 
 use std::fs;
 
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
 
-/// Enters a mount namespace; as an ordinary user a user namespace first. Whether we are the machine's root.
+/// Enters a mount namespace, and for an ordinary user also a user namespace. Returns true if this
+/// process is the host's root.
 pub fn enter() -> Result<bool, String> {
     let (uid, gid) = (nix::unistd::geteuid(), nix::unistd::getegid());
     let owns_machine =
@@ -16,9 +17,8 @@ pub fn enter() -> Result<bool, String> {
     } else {
         CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUSER
     };
-    unshare(flags).map_err(|e| {
-        format!("cannot have mounts of its own ({e}); `terrarium doctor` says more")
-    })?;
+    unshare(flags)
+        .map_err(|e| format!("cannot create a mount namespace ({e}); run `terrarium doctor`"))?;
     if !root {
         let write = |file: &str, text: String| {
             fs::write(format!("/proc/self/{file}"), text).map_err(|e| e.to_string())

@@ -1,4 +1,4 @@
-//! The peers: how each is mounted, tuned as far as it lets itself be.
+//! How each peer is mounted, with its fastest options.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use super::common::TERRARIUM;
 
-/// Who is measured.
+/// A file system to measure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Peer {
     /// A plain directory.
@@ -23,23 +23,24 @@ pub enum Peer {
 
 /// A peer that is mounted.
 pub struct Mounted {
-    /// Where its tree is seen.
+    /// The mount point.
     pub at: PathBuf,
     /// How long it took until it answered.
     pub seconds: f64,
     peer: Peer,
 }
 
-/// What mergerfs needs to keep as much in the kernel as it can.
-const MERGERFS: &str = "cache.files=full,cache.readdir=true,cache.symlinks=true,cache.entry=60,cache.attr=60,\
-    cache.negative_entry=60,security_capability=false,category.create=ff,minfreespace=0";
+/// The options that let mergerfs cache as much as possible in the kernel.
+const MERGERFS: &str = "cache.files=full,cache.readdir=true,cache.symlinks=true,\
+    cache.entry=60,cache.attr=60,cache.negative_entry=60,security_capability=false,\
+    category.create=ff,minfreespace=0";
 
 impl Peer {
     /// All, in the table's order.
     pub const ALL: [Peer; 5] =
         [Peer::Native, Peer::Overlayfs, Peer::FuseOverlayfs, Peer::Mergerfs, Peer::Ours];
 
-    /// The word for it.
+    /// Returns its name in the table and on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Peer::Native => "native",
@@ -50,7 +51,8 @@ impl Peer {
         }
     }
 
-    /// Mounts it with fresh directories in `place`, over the lower tree in `base`; waits until it answers.
+    /// Mounts it with fresh directories in `place`, over the lower tree in `base`; waits until it
+    /// answers.
     pub fn mount(self, base: &Path, place: &Path, udba: &str) -> Result<Mounted, String> {
         if self == Peer::Native {
             return Ok(Mounted { at: base.join("native"), seconds: 0.0, peer: self });
@@ -61,7 +63,7 @@ impl Peer {
         }
         let mut command = self.command(&base.join("lower"), &upper, &work, &at, udba)?;
         let start = Instant::now();
-        // A daemon keeps what it was given: its standard error goes to a file, so that nobody waits for it to end.
+        // The daemon inherits standard error. A pipe would stay open, so use a file.
         let said = place.join("said");
         let file = fs::File::create(&said).map_err(|e| e.to_string())?;
         let status = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(file).status();
@@ -116,7 +118,7 @@ fn with(program: &str, args: &[&str], at: &Path) -> Command {
 }
 
 impl Mounted {
-    /// Takes it away, and waits until it is gone.
+    /// Unmounts the peer.
     pub fn unmount(self) {
         if self.peer == Peer::Native {
             return;

@@ -10,13 +10,13 @@ use std::time::Instant;
 use super::peer::Peer;
 use super::tree::Scale;
 
-/// Where a group is measured.
+/// The context in which a group is measured.
 pub struct On<'a> {
-    /// Where the tree is seen.
+    /// The mount point.
     pub at: &'a Path,
-    /// Where the archive lies.
+    /// The directory that contains the archive.
     pub base: &'a Path,
-    /// How much of everything.
+    /// The sizes of the workloads.
     pub scale: &'a Scale,
     /// Seconds that mounting took.
     pub start: f64,
@@ -24,13 +24,13 @@ pub struct On<'a> {
 
 /// Rows that are measured one after the other on one fresh mount.
 pub struct Group {
-    /// Its word.
+    /// Its name on the command line.
     pub key: &'static str,
     /// Its rows.
     pub rows: &'static [&'static str],
-    /// What is to be warm below.
+    /// The paths that must be in the page cache beforehand.
     pub warm: &'static [&'static str],
-    /// Peers that cannot do it.
+    /// Peers that do not support this workload.
     pub without: &'static [Peer],
     /// Measures: seconds for each row.
     pub run: fn(&On<'_>) -> Result<Vec<f64>>,
@@ -222,7 +222,7 @@ fn read_through(path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Seconds for a thousand, from the time of more.
+/// Returns the seconds per 1,000 reads, averaged over a longer run.
 fn random_reads(path: &Path) -> Result<f64> {
     const COUNT: u64 = 20_000;
     let file = File::open(path)?;

@@ -1,11 +1,11 @@
-//! The table: medians, and their ratio to the peer that is the measure.
+//! The result table: medians, and their ratios to the reference peer.
 
 use serde_json::{Value, json};
 
 use super::peer::Peer;
 use super::row::Group;
 
-/// What was measured: for each row its word, and for each peer the seconds of each round.
+/// The measurements: for each row and peer, the seconds of each round.
 pub struct Table {
     peers: Vec<Peer>,
     rows: Vec<Row>,
@@ -34,14 +34,14 @@ impl Table {
         rows.zip(seconds).for_each(|(row, s)| row.seconds[column].push(*s));
     }
 
-    /// The peer that ratios are to.
+    /// Returns the column of the reference peer.
     fn measure(&self) -> usize {
         let has = |peer| self.peers.iter().position(|p| *p == peer);
         let measured = |column: &usize| self.rows.iter().any(|r| !r.seconds[*column].is_empty());
         has(Peer::Overlayfs).filter(measured).or(has(Peer::Native)).unwrap_or(0)
     }
 
-    /// For people.
+    /// Prints the table as text.
     pub fn print(&self, udba: &str, root: bool) {
         let measure = self.measure();
         let who = if root { "root" } else { "an ordinary user" };
@@ -67,7 +67,7 @@ impl Table {
         }
     }
 
-    /// For programs: `rows[].seconds` and `rows[].ours_to` by peer.
+    /// Returns the table as JSON, with `rows[].seconds` and `rows[].ours_to` for each peer.
     pub fn json(&self, udba: &str, root: bool) -> Value {
         let ours = self.peers.iter().position(|p| *p == Peer::Ours);
         let rows = self.rows.iter().map(|row| {

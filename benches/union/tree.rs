@@ -8,9 +8,9 @@ use std::process::Command;
 use super::peer::Peer;
 use super::row::read_all;
 
-/// How much of everything.
+/// The sizes of the workloads.
 pub struct Scale {
-    /// Directories of the tree, and files in each.
+    /// Directories in the tree.
     pub dirs: usize,
     /// Files in each directory of the tree.
     pub files: usize,
@@ -28,7 +28,7 @@ pub struct Scale {
     pub unlinks: usize,
 }
 
-/// The size of `speed.md`.
+/// The sizes for real measurements.
 pub const FULL: Scale = Scale {
     dirs: 200,
     files: 100,
@@ -40,7 +40,7 @@ pub const FULL: Scale = Scale {
     unlinks: 1000,
 };
 
-/// A tenth.
+/// About a tenth of the full sizes.
 pub const QUICK: Scale = Scale {
     dirs: 40,
     files: 50,
@@ -118,14 +118,14 @@ fn fill(path: &Path, size: usize, seed: usize) -> Result<()> {
     Ok(())
 }
 
-/// Reads what a group will ask for where it lies, so that it is warm below; lets the disk come to rest.
+/// Reads a group's files directly from their branch to warm the page cache, then syncs the disk.
 pub fn warm(base: &Path, peer: Peer, paths: &[&str]) -> Result<()> {
     let below = base.join(if peer == Peer::Native { "native" } else { "lower" });
     paths.iter().try_for_each(|path| read_all(&below.join(path)))?;
     nix::unistd::syncfs(File::open(base)?).map_err(Into::into)
 }
 
-/// Takes away what a measurement left.
+/// Removes the files that a measurement created.
 pub fn clear(place: &Path, base: &Path, peer: Peer, scale: &Scale) -> Result<()> {
     fs::remove_dir_all(place)?;
     if peer != Peer::Native {

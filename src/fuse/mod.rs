@@ -1,31 +1,33 @@
-//! # FUSE: what the mounts of the union and of the volume have in common
+//! # FUSE support shared by the union and volume mounts
 //!
-//! Mounting is a mount(2) of our own, so that the mount table says `fuse.aufs` and `fuse.glusterfs`; [`Kernel`] is the other end of
-//! the mount, which is told what to forget. Messages that nobody asked for (`FUSE_NOTIFY_…`) go to the mount's own device: fuser's
-//! notifier lacks those that let a name be looked up again without throwing it out.
+//! We call mount(2) ourselves so that the mount table shows `fuse.aufs` and `fuse.glusterfs`.
+//! [`Kernel`] invalidates the kernel's caches. It writes `FUSE_NOTIFY_…` messages directly to the
+//! mount's device, because fuser's notifier cannot expire a name without also evicting it.
 
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, Write};
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::ffi::OsStrExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use fuser::{Errno, FileType, ReplyEmpty, ReplyXattr, TimeOrNow};
+use fuser::{Errno, FileType, InitFlags, KernelConfig, ReplyEmpty, ReplyXattr, TimeOrNow};
 use nix::mount::MsFlags;
 use nix::unistd::{getegid, geteuid};
 
 /// The kernel's end of a mount.
 pub struct Kernel {
     device: File,
+    can_expire: AtomicBool,
 }
 
 /// `FUSE_NOTIFY_INVAL_INODE`, `…_INVAL_ENTRY` and `…_INC_EPOCH` of `linux/fuse.h`.
 const INVAL_INODE: i32 = 2;
 const INVAL_ENTRY: i32 = 3;
 const INC_EPOCH: i32 = 8;
-/// The entry is only made to be looked up again, not thrown out.
+/// Marks the entry for revalidation instead of evicting it.
 const EXPIRE_ONLY: u32 = 1;
 
 pub struct Mount<'a> {
@@ -33,18 +35,32 @@ pub struct Mount<'a> {
     pub source: &'a OsStr,
     /// `fuse.aufs`.
     pub kind: &'a str,
-    /// `MS_RDONLY` and its kin.
+    /// Mount flags such as `MS_RDONLY`.
     pub flags: libc::c_ulong,
-    /// The largest read that the kernel may send, in bytes; 0: as it likes.
+    /// The largest read that the kernel may send, in bytes, or 0 for the kernel's default.
     pub max_read: usize,
 }
 
 impl Kernel {
     pub fn open() -> io::Result<Self> {
-        Ok(Self { device: File::options().read(true).write(true).open("/dev/fuse")? })
+        let device = File::options().read(true).write(true).open("/dev/fuse")?;
+        Ok(Self { device, can_expire: AtomicBool::new(true) })
     }
 
-    /// The device once more, for a session to serve.
+    /// Records the kernel's capabilities from the FUSE handshake. Tests set
+    /// `TERRARIUM_FUSE_NO_EXPIRE_ONLY` to get the behaviour of a kernel before 6.2.
+    pub(crate) fn note_capabilities(&self, config: &KernelConfig) {
+        let offered = config.capabilities().contains(InitFlags::FUSE_HAS_EXPIRE_ONLY);
+        let disabled = std::env::var_os("TERRARIUM_FUSE_NO_EXPIRE_ONLY").is_some();
+        self.can_expire.store(offered && !disabled, Relaxed);
+    }
+
+    /// Returns true if the kernel can expire a name without evicting it.
+    pub(crate) fn can_expire(&self) -> bool {
+        self.can_expire.load(Relaxed)
+    }
+
+    /// Returns another descriptor of the device, for a session to serve.
     pub fn device(&self) -> io::Result<OwnedFd> {
         self.device.try_clone().map(OwnedFd::from)
     }
@@ -68,21 +84,22 @@ impl Kernel {
         message.extend_from_slice(&code.to_ne_bytes());
         message.extend_from_slice(&0u64.to_ne_bytes());
         body.iter().for_each(|b| message.extend_from_slice(b));
-        // An entry that the kernel does not hold is an error of no interest.
+        // This fails if the kernel has not cached the entry, which is harmless.
         let _ = (&self.device).write(&message);
     }
 
-    /// The name must be looked up again at its next use. (Kernels before 6.2 do not know the difference and throw it out.)
+    /// Makes the kernel revalidate a name at its next use. A kernel without `FUSE_HAS_EXPIRE_ONLY`
+    /// evicts it instead, as [`Kernel::throw_out`] does.
     pub fn expire(&self, parent: u64, name: &OsStr) {
-        self.entry(parent, name, EXPIRE_ONLY);
+        self.entry(parent, name, if self.can_expire() { EXPIRE_ONLY } else { 0 });
     }
 
-    /// Every name must. (Kernels before 6.16 do not know this; there they stay as long as they were promised to hold.)
+    /// Expires every name. Kernels before 6.16 ignore this and keep names until they time out.
     pub fn expire_all(&self) {
         self.notify(INC_EPOCH, &[]);
     }
 
-    /// The name is thrown out, and what hangs on it alone is forgotten.
+    /// Evicts a name and the unused entries below it. Mounts on or below the name are detached.
     pub fn throw_out(&self, parent: u64, name: &OsStr) {
         self.entry(parent, name, 0);
     }
@@ -94,7 +111,7 @@ impl Kernel {
         self.notify(INVAL_ENTRY, &[&parent, &length, &flags, name.as_bytes(), b"\0"]);
     }
 
-    /// Cached content of a file between two offsets is thrown out.
+    /// Invalidates a range of a file's cached content.
     pub fn drop_pages(&self, ino: u64, offset: u64, length: u64) {
         self.notify(
             INVAL_INODE,
@@ -102,7 +119,7 @@ impl Kernel {
         );
     }
 
-    /// Attributes of an object are thrown out. Safe while the kernel waits for our answer about it.
+    /// Invalidates an object's attributes. This is safe while a request for it is pending.
     pub fn forget_attributes(&self, ino: u64) {
         self.notify(
             INVAL_INODE,
@@ -110,13 +127,14 @@ impl Kernel {
         );
     }
 
-    /// Attributes and cached content of an object are thrown out.
+    /// Invalidates an object's attributes and cached content.
     pub fn refresh(&self, ino: u64) {
         self.notify(INVAL_INODE, &[&ino.to_ne_bytes(), &0i64.to_ne_bytes(), &0i64.to_ne_bytes()]);
     }
 }
 
-/// The device number of a mount, from the mount table: asking the mount itself would need it to answer already.
+/// Returns a mount's device number from the mount table. Unlike `stat`, this works before the mount
+/// answers requests.
 pub fn device_of(target: &Path) -> Option<u64> {
     let table = std::fs::read_to_string("/proc/self/mountinfo").ok()?;
     let of = |line: &str| {
@@ -127,6 +145,17 @@ pub fn device_of(target: &Path) -> Option<u64> {
     let device = table.lines().rev().find_map(of)?;
     let (major, minor) = device.split_once(':')?;
     Some(libc::makedev(major.parse().ok()?, minor.parse().ok()?))
+}
+
+/// Returns the mount points of all mounts of a type, such as `fuse.aufs`.
+pub(crate) fn mount_points(kind: &str) -> Vec<PathBuf> {
+    let table = std::fs::read_to_string("/proc/self/mounts").unwrap_or_default();
+    let mount_point = |line: &str| {
+        let mut words = line.split(' ').skip(1);
+        let at = words.next()?;
+        (words.next()? == kind).then(|| OsStr::from_bytes(&unescape(at)).into())
+    };
+    table.lines().filter_map(mount_point).collect()
 }
 
 /// Undoes the octal escapes of the mount table.
@@ -141,8 +170,8 @@ fn unescape(word: &str) -> Vec<u8> {
     out
 }
 
-/// Makes the kernel read a whole MiB ahead, not only the 128 KiB that FUSE may ask for: big files are read in less than half the
-/// time. Only the machine's root may say so; for anybody else it stays.
+/// Raises the mount's read-ahead from FUSE's limit of 128 KiB to 1 MiB, which more than halves the
+/// time to read a large file. This needs the host's root, and otherwise has no effect.
 pub fn read_ahead(target: &Path) {
     if let Some(device) = device_of(target) {
         let (major, minor) = (libc::major(device), libc::minor(device));
@@ -150,7 +179,7 @@ pub fn read_ahead(target: &Path) {
     }
 }
 
-/// Answers with success or failure alone.
+/// Replies with success or an error.
 pub fn reply_empty(reply: ReplyEmpty, outcome: Result<(), Errno>) {
     match outcome {
         Ok(()) => reply.ok(),
@@ -158,7 +187,7 @@ pub fn reply_empty(reply: ReplyEmpty, outcome: Result<(), Errno>) {
     }
 }
 
-/// What a mode's type bits (`S_IFDIR`) stand for.
+/// Converts the type bits of a mode, such as `S_IFDIR`.
 pub fn file_type(mode: u32) -> FileType {
     match mode & libc::S_IFMT {
         libc::S_IFDIR => FileType::Directory,
@@ -179,8 +208,9 @@ pub fn system_time(seconds: i64, nanos: u32) -> SystemTime {
     base.unwrap_or(UNIX_EPOCH) + Duration::from_nanos(nanos.into())
 }
 
-/// The time that a request wants to be set, as [`system_time`] has it; `None`: the present. fuser gives a time before the epoch as
-/// `epoch − seconds − nanoseconds`, where the kernel means the nanoseconds to be added.
+/// Converts a requested time to the arguments of [`system_time`], or to `None` for "now". fuser
+/// decodes a time before the epoch as `epoch − seconds − nanoseconds`, although the kernel means
+/// the nanoseconds to be added.
 pub fn requested_time(time: TimeOrNow) -> Option<(i64, u32)> {
     let TimeOrNow::SpecificTime(time) = time else { return None };
     let seconds = |d: Duration| i64::try_from(d.as_secs()).unwrap_or(i64::MAX);
@@ -190,7 +220,7 @@ pub fn requested_time(time: TimeOrNow) -> Option<(i64, u32)> {
     })
 }
 
-/// Answers with an extended attribute, or with its size if no room was given.
+/// Replies with an extended attribute, or with its size if the caller's buffer size is 0.
 pub fn reply_xattr(reply: ReplyXattr, value: Result<impl AsRef<[u8]>, Errno>, size: u32) {
     match value.as_ref().map(AsRef::as_ref) {
         Err(errno) => reply.error(*errno),
@@ -202,7 +232,7 @@ pub fn reply_xattr(reply: ReplyXattr, value: Result<impl AsRef<[u8]>, Errno>, si
 
 #[cfg(test)]
 mod tests {
-    /// Blanks in paths, as the mount table writes them.
+    /// The mount table escapes spaces and backslashes in paths.
     #[test]
     fn escapes_are_undone() {
         assert_eq!(super::unescape("/mnt/a\\040b\\134c"), b"/mnt/a b\\c");

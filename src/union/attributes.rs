@@ -5,7 +5,8 @@ use std::ffi::OsStr;
 use super::branch::{At, Branch, Change, Errno, Kind, Result, SetTime, Stat};
 use super::inode::{BranchDir, Member, Node};
 
-/// A directory's times are those of its top copy: what changed in a lower copy is made to show there, if that can be.
+/// Updates the mtime of a directory's top copy, if it is writable, after a change in a lower copy.
+/// A merged directory shows the times of its top copy.
 pub(super) fn show_change<B: Branch>(dir: &Node<B>, at: &BranchDir<B>) {
     let places = dir.places();
     if let Some(top) = places.first().filter(|top| top.key != at.key && top.member.writable()) {
@@ -14,7 +15,7 @@ pub(super) fn show_change<B: Branch>(dir: &Node<B>, at: &BranchDir<B>) {
     }
 }
 
-/// Puts the times of a directory back, after a change inside that should not show.
+/// Restores a directory's times after an internal change that should not be visible.
 pub(super) fn keep_times<B: Branch>(at: &BranchDir<B>, kept: &Stat) {
     let change = Change {
         atime: SetTime::At(kept.atime),
@@ -24,9 +25,9 @@ pub(super) fn keep_times<B: Branch>(at: &BranchDir<B>, kept: &Stat) {
     let _ = at.member.branch.change(At::Dir(&at.dir), &change);
 }
 
-/// Gives a fresh copy the attributes of its source: owner, extended attributes and ACLs, mode, and times. Without `full`
-/// (a directory made on a lower branch) owner and mode alone.
-pub(super) fn dress<B: Branch>(
+/// Gives a new copy the owner and mode of its source. With `full`, it also copies extended
+/// attributes, ACLs and times. A directory that is created on a lower branch does not need those.
+pub(super) fn copy_attributes<B: Branch>(
     from: &Member<B>,
     source: At<'_, B>,
     to: &Member<B>,
@@ -68,15 +69,20 @@ fn copy_xattrs<B: Branch>(
             value => value?,
         };
         match to.branch.set_xattr(copy, &name, &value, 0) {
-            Err(e) if !(e == Errno::EPERM && is_privileged(&name)) => return Err(e),
+            Err(e) if !is_ignored(to, &name, e) => return Err(e),
             _ => {}
         }
     }
     Ok(())
 }
 
-/// Whether only the machine's administrator may set this attribute: a copy made by anybody else goes without it.
-fn is_privileged(name: &OsStr) -> bool {
-    let name = name.as_encoded_bytes();
-    name.starts_with(b"security.") || name.starts_with(b"trusted.")
+/// Returns true if a copy-up may omit an extended attribute that could not be set. That applies if
+/// the branch has a matching `+icex…`, or if only the host's root may set the attribute.
+fn is_ignored<B: Branch>(to: &Member<B>, name: &OsStr, error: Errno) -> bool {
+    let bytes = name.as_encoded_bytes();
+    match error {
+        Errno::ENOMEM | Errno::EDQUOT => false,
+        Errno::EPERM if bytes.starts_with(b"security.") || bytes.starts_with(b"trusted.") => true,
+        _ => to.permission().ignores_xattr_error(name),
+    }
 }

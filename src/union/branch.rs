@@ -1,12 +1,12 @@
-//! A branch: one member directory of a union, as the few verbs that the union needs of it.
+//! A branch is one member directory of a union. This module defines the operations on it.
 //!
-//! The core is written against [`Branch`] alone, so the same decisions run over real directories (`mount::disk_branch`) and over
-//! such as fail when a test wants it (`super::tests::failing`).
-//! A directory is a handle, never a path: whoever holds one keeps reaching the same directory whatever is renamed
-//! above it, and no symbolic link can lead out of the branch.
+//! The core uses only the [`Branch`] trait, so the same code runs on real directories
+//! (`mount::disk_branch`) and on test branches that inject failures. A directory is identified by a
+//! handle instead of a path. The handle stays valid when an ancestor is renamed, and no symbolic
+//! link can lead out of the branch.
 //!
-//! A [`Branch`] is a plain directory, and knows nothing of whiteouts, permissions or merging; a [`Member`] is one in its place in a
-//! union.
+//! A [`Branch`] is a plain directory and knows nothing about whiteouts, permissions or merging. A
+//! [`Member`] is a branch together with its position and permission in a union.
 
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
@@ -16,10 +16,10 @@ pub use nix::errno::Errno;
 
 use super::options::{Access, Permission};
 
-/// What a union's operations give: a value or an error number.
+/// The result of a union operation: a value or an errno.
 pub type Result<T> = std::result::Result<T, Errno>;
 
-/// What a name stands for, by the type bits of a mode (`st_mode`) without the twelve below them.
+/// A file type. The values are the type bits of `st_mode`, shifted right by 12.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Kind {
     File = 0o10,
@@ -51,7 +51,7 @@ impl Kind {
     }
 }
 
-/// A moment: seconds since the epoch, possibly negative, and nanoseconds after that second.
+/// A timestamp: seconds since the epoch, possibly negative, plus nanoseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, PartialOrd, Ord)]
 pub struct Time {
     pub secs: i64,
@@ -59,7 +59,7 @@ pub struct Time {
     pub nanos: u32,
 }
 
-/// The identity of an object below: device and inode number.
+/// The identity of an object on a branch: its device and inode number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Key {
     pub dev: u64,
@@ -89,12 +89,12 @@ pub struct Stat {
     pub ctime: Time,
 }
 
-/// One entry of a directory below.
+/// A directory entry on a branch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Entry<'a> {
     /// The name; never `.` or `..`.
     pub name: &'a OsStr,
-    /// What it is; `None` where the file system does not say.
+    /// The file type, or `None` if the file system does not report it.
     pub kind: Option<Kind>,
     pub ino: u64,
 }
@@ -109,7 +109,8 @@ pub enum SetTime {
     At(Time),
 }
 
-/// A change of attributes; what is `None` stays. Carried out in the order owner, mode, size, times.
+/// A change of attributes. Fields that are `None` are left alone. The changes are applied in the
+/// order owner, mode, size, times.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Change {
     pub uid: Option<u32>,
@@ -120,10 +121,10 @@ pub struct Change {
     pub mtime: SetTime,
 }
 
-/// Room on a branch's file system (`statvfs(3)`).
+/// The disk usage of a branch's file system (`statvfs(3)`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Space {
-    /// Size of a block in bytes; the next three count these.
+    /// The block size in bytes, which is the unit of the next three fields.
     pub bsize: u64,
     pub blocks: u64,
     pub bfree: u64,
@@ -150,9 +151,9 @@ pub enum Replace {
     No,
 }
 
-/// What an attribute verb works on.
+/// The target of an attribute operation.
 pub enum At<'a, B: Branch + ?Sized> {
-    /// A name in a directory; a symbolic link itself, never what it points to.
+    /// A name in a directory. A symbolic link is not followed.
     Name(&'a B::Dir, &'a OsStr),
     Dir(&'a B::Dir),
     File(&'a B::File),
@@ -166,43 +167,45 @@ impl<B: Branch + ?Sized> Clone for At<'_, B> {
 
 impl<B: Branch + ?Sized> Copy for At<'_, B> {}
 
-/// One member directory. Names are single components. Errors are those of the system call named like the verb.
+/// One member directory. Names are single path components. Each method returns the errors of the
+/// system call with the same name.
 pub trait Branch: Send + Sync + 'static {
-    /// A held directory.
+    /// A directory handle.
     type Dir: Clone + Send + Sync + 'static;
     /// An open file.
     type File: Send + Sync + 'static;
 
     /// The branch's top directory.
     fn root(&self) -> Self::Dir;
-    /// Holds the directory `name` in `at`; a symbolic link is `ENOTDIR`.
+    /// Opens the directory `name` in `at`. A symbolic link gives `ENOTDIR`.
     fn dir(&self, at: &Self::Dir, name: &OsStr) -> Result<Self::Dir>;
-    /// Holds the directory `name` in `at` that was just seen under this identity; what is wrong with it may show when it is used.
+    /// Returns a handle for a directory that was just seen with this key. Errors may be deferred
+    /// until the handle is used.
     fn known_dir(&self, at: &Self::Dir, name: &OsStr, _key: Key) -> Result<Self::Dir> {
         self.dir(at, name)
     }
-    /// The held directory is about to lose its name, for good or until [`Branch::moved`]: it must stay usable.
+    /// Keeps a handle usable although the directory is about to be removed or renamed.
     fn keep(&self, _dir: &Self::Dir) {}
-    /// The held directory is `name` in `parent` from now on.
+    /// Records that the directory is now `name` in `parent`.
     fn moved(&self, _dir: &Self::Dir, _parent: &Self::Dir, _name: &OsStr) {}
     fn stat(&self, at: At<'_, Self>) -> Result<Stat>;
-    /// Gives all entries but `.` and `..`, in the file system's order.
+    /// Calls `each` for every entry except `.` and `..`, in the file system's order.
     fn list(&self, dir: &Self::Dir, each: &mut dyn FnMut(Entry<'_>)) -> Result<()>;
     fn names(&self, dir: &Self::Dir) -> Result<Vec<OsString>> {
         let mut names = Vec::new();
         self.list(dir, &mut |entry| names.push(entry.name.to_owned()))?;
         Ok(names)
     }
-    /// Makes and opens (read and write) a new regular file; `EEXIST` if the name is taken.
+    /// Creates a regular file and opens it for reading and writing. Fails if the name exists.
     fn create(&self, at: &Self::Dir, name: &OsStr, mode: u32) -> Result<Self::File>;
     fn mkdir(&self, at: &Self::Dir, name: &OsStr, mode: u32) -> Result<()>;
-    /// Makes a pipe, socket, device or empty regular file.
+    /// Creates a pipe, socket, device or empty regular file.
     fn mknod(&self, at: &Self::Dir, name: &OsStr, kind: Kind, mode: u32, rdev: u64) -> Result<()>;
     fn symlink(&self, at: &Self::Dir, name: &OsStr, target: &OsStr) -> Result<()>;
     fn readlink(&self, at: &Self::Dir, name: &OsStr) -> Result<OsString>;
-    /// Gives an object a second name.
+    /// Creates a hard link.
     fn link(&self, from: &Self::Dir, name: &OsStr, to: &Self::Dir, new: &OsStr) -> Result<()>;
-    /// Removes a name that is not a directory's.
+    /// Removes a name that is not a directory.
     fn unlink(&self, at: &Self::Dir, name: &OsStr) -> Result<()>;
     fn rmdir(&self, at: &Self::Dir, name: &OsStr) -> Result<()>;
     fn rename(
@@ -215,7 +218,7 @@ pub trait Branch: Send + Sync + 'static {
     ) -> Result<()>;
     /// Opens a regular file for reading, or for reading and writing.
     fn open(&self, at: &Self::Dir, name: &OsStr, write: bool) -> Result<Self::File>;
-    /// Opens the same file for writing too, whether or not it still has a name.
+    /// Reopens a file for reading and writing, even if it no longer has a name.
     fn reopen(file: &Self::File) -> Result<Self::File>;
     fn change(&self, at: At<'_, Self>, change: &Change) -> Result<()>;
     fn xattr(&self, at: At<'_, Self>, name: &OsStr) -> Result<Vec<u8>>;
@@ -225,25 +228,29 @@ pub trait Branch: Send + Sync + 'static {
     fn remove_xattr(&self, at: At<'_, Self>, name: &OsStr) -> Result<()>;
     /// Copies the first `size` bytes of `from` into the empty `to`; holes stay holes.
     fn copy(from: &Self::File, to: &Self::File, size: u64) -> Result<()>;
-    /// Reads at an offset; short only at the end.
+    /// Reads at an offset. The read is short only at the end of the file.
     fn read(file: &Self::File, buffer: &mut [u8], offset: u64) -> Result<usize>;
-    /// Writes at an offset, all of it or an error.
+    /// Writes at an offset. The write is short only if an error occurs after some data is written.
     fn write(file: &Self::File, data: &[u8], offset: u64) -> Result<usize>;
     fn space(&self) -> Result<Space>;
+    /// Makes the directory at an absolute path inside this branch appear empty.
+    fn mask(&self, _path: &str) -> Result<()> {
+        Err(Errno::EOPNOTSUPP)
+    }
 }
 
-/// A branch in its place in the union.
+/// A branch with its position and permission in the union.
 pub struct Member<B: Branch> {
-    /// Never reused while the union lives.
+    /// An id that is not reused while the union is mounted.
     pub id: u32,
-    /// The directory as given, made absolute: what listings show.
+    /// The absolute path, as shown in listings.
     pub path: String,
     pub branch: B,
-    /// Where it stands now, 0 topmost.
+    /// The current position, where 0 is the topmost.
     pub index: AtomicUsize,
-    /// [`Permission::pack`]ed.
+    /// The permission, encoded with [`Permission::pack`].
     pub permission: AtomicU32,
-    /// Whether its file system was read-only when last asked.
+    /// Whether its file system was read-only when the branch was added.
     pub fs_read_only: bool,
 }
 

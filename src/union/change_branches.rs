@@ -1,9 +1,11 @@
-//! Adding, removing and re-permitting branches, at mount and on a live union.
+//! Adding and removing branches and changing their permissions, at mount and at remount.
 //!
-//! At a mount the options are applied by class (flags, then branches); at a remount strictly from left to right, and what was
-//! applied before an error stays, as in AUFS. After each change the directories that are held are merged anew, from the
-//! top down. The errors are those of AUFS's table (§14 of its reference): whatever is wrong with a directory is `EINVAL`, an
-//! index out of range `EDOM`, too many branches `ENOSPC`, a branch in use `EBUSY`; the sentence beside it says why.
+//! A mount applies the settings first and the branches second. A remount applies options from left
+//! to right, and those before an error stay in effect, as in AUFS. After each change, all
+//! referenced directories are merged again from the top down.
+//!
+//! The errno values are those of AUFS: `EINVAL` for an unsuitable directory, `EDOM` for an index
+//! out of range, `ENOSPC` for too many branches, and `EBUSY` for a branch in use.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -13,25 +15,26 @@ use super::branch::{At, Branch, Errno, Kind, Result};
 use super::inode::{BranchDir, Member, Node, ROOT, State};
 use super::lookup::find;
 use super::options::{Access, BranchSpec, Opt, Permission};
-use super::policy::Create;
+use super::policy::{CopyUp, Create};
 use super::{BranchInfo, Settings, Union, UnionEvent, reserved_names};
+use crate::i18n::Message;
 
 /// The most branches a union can have.
 pub const MAX_BRANCHES: usize = 127;
 
-/// A directory made ready to be a branch.
+/// A directory that has been opened for use as a branch.
 pub struct Candidate<B> {
     pub branch: B,
     pub path: String,
 }
 
-/// Why a mount or remount was refused: an error number and a sentence.
+/// Why a mount or remount was refused: an errno and a message.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{why}")]
 pub struct Refused {
     /// The error that mount(2) would give.
     pub errno: Errno,
-    /// What, where, and what to try.
+    /// The translated message.
     pub why: String,
 }
 
@@ -40,16 +43,26 @@ impl Refused {
         Self { errno, why: why.into() }
     }
 
-    /// A refusal for the reason that the system gave.
+    /// Creates a refusal with a message in the user's language.
+    pub(crate) fn because(errno: Errno, message: Message) -> Self {
+        Self::new(errno, message.to_string())
+    }
+
+    /// Creates a refusal whose message has the argument `path`.
+    pub(crate) fn about(errno: Errno, id: &str, path: impl std::fmt::Display) -> Self {
+        Self::because(errno, Message::new(id).with("path", path))
+    }
+
+    /// Creates a refusal with the errno of an I/O error.
     pub fn of(error: &std::io::Error, why: impl Into<String>) -> Self {
         Self::new(Errno::from_raw(error.raw_os_error().unwrap_or(libc::EIO)), why)
     }
 }
 
-/// What a change of branches gives.
+/// The result of a change to the branches.
 type Outcome<T = ()> = std::result::Result<T, Refused>;
 
-/// How a directory becomes a candidate: opens it, and refuses what cannot be a branch.
+/// Opens a path as a branch, or refuses it.
 pub type Opener<'a, B> = dyn Fn(&str) -> Outcome<Candidate<B>> + 'a;
 
 impl<B: Branch> Union<B> {
@@ -62,15 +75,15 @@ impl<B: Branch> Union<B> {
             self.apply(opt, open, true)?;
         }
         if self.members().is_empty() {
-            return Err(Refused::new(Errno::EINVAL, "no branch: say which, as in -o br:/rw:/ro"));
+            return Err(Refused::because(Errno::EINVAL, Message::new("union-no-branch")));
         }
         Ok(())
     }
 
-    /// Applies one option. At a mount (`fresh`) a directory that is already a branch, or one to remove that is none, is an
-    /// error; on a live union it is no change.
+    /// Applies one option. At mount (`fresh`), it is an error to add a directory that is already a
+    /// branch, or to remove one that is not. At remount, both are ignored.
     pub fn apply(&self, opt: &Opt, open: &Opener<'_, B>, fresh: bool) -> Outcome {
-        // What was seen of a branch holds for what the branch was.
+        // Cached data may be invalid for the new branches.
         self.changed_directly();
         match opt {
             Opt::Branches(list) => {
@@ -84,7 +97,10 @@ impl<B: Branch> Union<B> {
                 let count = self.members().len();
                 let index = usize::try_from(*index).ok().filter(|i| *i <= count);
                 let index = index.ok_or_else(|| {
-                    Refused::new(Errno::EDOM, format!("the index is 0 to {count}"))
+                    Refused::because(
+                        Errno::EDOM,
+                        Message::new("union-bad-index").with("last", count),
+                    )
                 })?;
                 self.add(index, spec, open, fresh).map(drop)
             }
@@ -93,6 +109,9 @@ impl<B: Branch> Union<B> {
             Opt::Del(path) => self.delete(path, open, fresh),
             Opt::Mod(path, permission) => self.modify(path, *permission, open, fresh),
             other => {
+                if *other == Opt::Plink(false) {
+                    self.flush_plinks();
+                }
                 self.set(other);
                 Ok(())
             }
@@ -107,11 +126,16 @@ impl<B: Branch> Union<B> {
             Opt::Create(policy) => s.create = *policy,
             Opt::Udba(udba) => s.udba = *udba,
             Opt::ReadOnly(on) => s.read_only = *on,
+            Opt::CopyUp(policy) => s.copy_up = *policy,
+            Opt::Sum(on) => s.sum = *on,
+            Opt::AlwaysOpaque(on) => s.always_opaque = *on,
+            Opt::Plink(on) => s.no_plink = !on,
+            Opt::ShowWhiteouts(on) => s.show_whiteouts = *on,
             _ => {}
         }
     }
 
-    /// Adds a branch; whether it is one more.
+    /// Adds a branch. Returns false if it was already a branch.
     fn add(
         &self,
         index: usize,
@@ -127,20 +151,14 @@ impl<B: Branch> Union<B> {
             if same && !fresh {
                 return Ok(false);
             }
-            let why = match same {
-                true => format!("{} is a branch already", clash.path),
-                false => format!(
-                    "{} lies in, above or on top of the branch {}",
-                    candidate.path, clash.path
-                ),
-            };
-            return Err(Refused::new(Errno::EINVAL, why));
+            return Err(match same {
+                true => Refused::about(Errno::EINVAL, "union-duplicate-branch", &clash.path),
+                false => overlap(&candidate.path, &clash.path),
+            });
         }
         if members.len() >= MAX_BRANCHES {
-            return Err(Refused::new(
-                Errno::ENOSPC,
-                format!("a union has at most {MAX_BRANCHES} branches"),
-            ));
+            let why = Message::new("union-too-many-branches").with("limit", MAX_BRANCHES);
+            return Err(Refused::because(Errno::ENOSPC, why));
         }
         let read_only = self.settings().read_only;
         let default =
@@ -148,9 +166,9 @@ impl<B: Branch> Union<B> {
         let permission = spec.permission.unwrap_or_else(default);
         let space = candidate.branch.space().unwrap_or_default();
         if permission.access == Access::Rw && space.read_only {
-            let why = format!("{}: rw on a read-only file system (try =ro)", candidate.path);
-            return Err(Refused::new(Errno::EINVAL, why));
+            return Err(Refused::about(Errno::EINVAL, "union-read-only-fs", &candidate.path));
         }
+        mask_nested(&candidate, permission, &members)?;
         let mut shape = self.shape.write();
         let member = Arc::new(Member {
             id: shape.next_id,
@@ -165,11 +183,12 @@ impl<B: Branch> Union<B> {
         shape.members.insert(index, member);
         renumber(&shape.members);
         drop(shape);
-        self.merge_anew();
+        self.merge_again();
         Ok(true)
     }
 
-    /// The branch that a candidate is the same as, or nested with.
+    /// Returns a branch that is the same directory as the candidate, contains it or is inside it.
+    /// The branch `/` contains every other branch, and is handled by [`mask_nested`].
     fn clash<'m>(
         &self,
         candidate: &Candidate<B>,
@@ -178,7 +197,7 @@ impl<B: Branch> Union<B> {
         let root = candidate.branch.root();
         let key = candidate.branch.stat(At::Dir(&root)).ok().map(|s| s.key);
         let nested = |a: &str, b: &str| {
-            a == b || b.strip_prefix(a.trim_end_matches('/')).is_some_and(|r| r.starts_with('/'))
+            a == b || a != "/" && b.strip_prefix(a).is_some_and(|rest| rest.starts_with('/'))
         };
         members.iter().find(|m| {
             nested(&m.path, &candidate.path)
@@ -187,7 +206,7 @@ impl<B: Branch> Union<B> {
         })
     }
 
-    /// The branch of a path, as written or as the directory it is.
+    /// Finds a branch by its recorded path, or else by the directory that `path` resolves to.
     pub fn member_at(&self, path: &str, open: &Opener<'_, B>) -> Outcome<Arc<Member<B>>> {
         let members = self.members();
         let plain = path.trim_end_matches('/');
@@ -196,9 +215,7 @@ impl<B: Branch> Union<B> {
         }
         let candidate = open(path)?;
         let found = members.iter().find(|m| m.path == candidate.path).cloned();
-        found.ok_or_else(|| {
-            Refused::new(Errno::ENOENT, format!("{path} is no branch of this union"))
-        })
+        found.ok_or_else(|| Refused::about(Errno::ENOENT, "union-not-a-branch", path))
     }
 
     fn delete(&self, path: &str, open: &Opener<'_, B>, fresh: bool) -> Outcome {
@@ -208,26 +225,22 @@ impl<B: Branch> Union<B> {
         };
         let _change = self.changing();
         if self.members().len() == 1 {
-            return Err(Refused::new(Errno::EBUSY, format!("{} is the last branch", member.path)));
+            return Err(Refused::about(Errno::EBUSY, "union-last-branch", &member.path));
         }
         if let Some(user) = self.users(&member).first() {
-            let why = format!(
-                "{} is in use: {} is open, mapped or somebody's working directory",
-                member.path,
-                shown(user)
-            );
-            return Err(Refused::new(Errno::EBUSY, why));
+            let why = Message::new("union-branch-busy").with("path", &member.path);
+            return Err(Refused::because(Errno::EBUSY, why.with("user", shown(user))));
         }
         let mut shape = self.shape.write();
         shape.members.retain(|m| m.id != member.id);
         renumber(&shape.members);
         drop(shape);
         self.plinks.write().retain(|_, p| p.member.id != member.id);
-        self.merge_anew();
+        self.merge_again();
         Ok(())
     }
 
-    /// The held objects that live on a branch alone: what keeps it from being removed.
+    /// Returns the referenced objects that exist only on this branch and so prevent its removal.
     pub fn users(&self, member: &Member<B>) -> Vec<Arc<Node<B>>> {
         let only_there = |node: &Arc<Node<B>>| {
             let state = node.state.read();
@@ -255,10 +268,10 @@ impl<B: Branch> Union<B> {
         let _change = self.changing();
         let before = member.permission();
         if permission.access == Access::Rw && member.fs_read_only {
-            return Err(Refused::new(
-                Errno::EINVAL,
-                format!("{}: rw on a read-only file system", member.path),
-            ));
+            return Err(Refused::about(Errno::EINVAL, "union-read-only-fs", &member.path));
+        }
+        if permission.access == Access::Rw && member.path == "/" && self.members().len() > 1 {
+            return Err(writable_root());
         }
         member.permission.store(permission.pack(), Relaxed);
         if before.access != Access::Rw
@@ -271,11 +284,11 @@ impl<B: Branch> Union<B> {
             self.close_writers(&member);
             remove_base(&member);
         }
-        self.merge_anew();
+        self.merge_again();
         Ok(())
     }
 
-    /// Files open for writing on a branch that may not be written any more: the next write copies up.
+    /// Closes the files on a branch that is no longer writable, so that the next write copies up.
     fn close_writers(&self, member: &Member<B>) {
         for node in self.nodes() {
             let mut state = node.state.write();
@@ -285,8 +298,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Merges every held directory anew, parents before children.
-    fn merge_anew(&self) {
+    /// Merges every referenced directory again, parents before children.
+    fn merge_again(&self) {
         let members = self.members();
         let root_places: Vec<BranchDir<B>> = members
             .iter()
@@ -341,13 +354,43 @@ impl<B: Branch> Union<B> {
 
     /// Reports the branches and options as they are now.
     pub fn tell_branches(&self, because: &str) {
-        self.tell(|| UnionEvent::Branches {
+        self.emit(|| UnionEvent::Branches {
             at: self.at.clone(),
             branches: self.branch_infos(),
             options: option_words(&self.settings()),
             because: because.to_owned(),
         });
     }
+}
+
+/// Lets `/` be a read-only branch although it contains the others, by making them appear empty in
+/// it. Otherwise their files would be in the union under two paths.
+fn mask_nested<B: Branch>(
+    new: &Candidate<B>,
+    permission: Permission,
+    members: &[Arc<Member<B>>],
+) -> Outcome {
+    for member in members {
+        let (root, access, inner) = match (&new.path[..], &member.path[..]) {
+            ("/", inner) => (&new.branch, permission.access, inner),
+            (inner, "/") => (&member.branch, member.permission().access, inner),
+            _ => continue,
+        };
+        if access == Access::Rw {
+            return Err(writable_root());
+        }
+        root.mask(inner).map_err(|_| overlap(inner, "/"))?;
+    }
+    Ok(())
+}
+
+fn overlap(path: &str, other: &str) -> Refused {
+    let message = Message::new("union-overlap").with("path", path).with("other", other);
+    Refused::because(Errno::EINVAL, message)
+}
+
+fn writable_root() -> Refused {
+    Refused::because(Errno::EINVAL, Message::new("union-writable-root"))
 }
 
 fn is_about_branches(opt: &Opt) -> bool {
@@ -372,7 +415,7 @@ fn depth<B: Branch>(node: &Arc<Node<B>>) -> usize {
 
 fn shown<B: Branch>(node: &Node<B>) -> String {
     let path = node.path();
-    if path.is_empty() { "a removed file".to_owned() } else { path }
+    if path.is_empty() { Message::new("union-deleted-file").to_string() } else { path }
 }
 
 fn root_node<B: Branch>(first: &BranchDir<B>) -> Node<B> {
@@ -391,7 +434,7 @@ fn root_node<B: Branch>(first: &BranchDir<B>) -> Node<B> {
     root
 }
 
-/// Makes the bookkeeping files of a writable branch.
+/// Creates the bookkeeping files of a writable branch.
 fn make_base<B: Branch>(member: &Member<B>) -> Outcome {
     if !member.writable() {
         return Ok(());
@@ -404,8 +447,8 @@ fn make_base<B: Branch>(member: &Member<B>) -> Outcome {
     let made = exists(branch.mknod(&root, OsStr::new(reserved_names::BASE), Kind::File, 0o444, 0))
         .and_then(|()| exists(branch.mkdir(&root, OsStr::new(reserved_names::PLINK), 0o700)))
         .and_then(|()| exists(branch.mkdir(&root, OsStr::new(reserved_names::ORPHAN), 0o700)));
-    let why = |e: Errno| format!("{}: cannot be written: {} (try =ro)", member.path, e.desc());
-    made.map_err(|e| Refused::new(Errno::EINVAL, why(e)))
+    let why = Message::new("union-not-writable").with("path", &member.path);
+    made.map_err(|e| Refused::because(Errno::EINVAL, why.with("why", e.desc())))
 }
 
 fn remove_base<B: Branch>(member: &Member<B>) {
@@ -415,23 +458,34 @@ fn remove_base<B: Branch>(member: &Member<B>) {
     let _ = branch.rmdir(&root, OsStr::new(reserved_names::ORPHAN));
 }
 
-/// A create policy in the words of its option.
+/// Formats a create policy as the value of `create=`.
 pub fn create_words(policy: Create) -> String {
     match policy {
         Create::TopDownParent => "tdp".to_owned(),
         Create::RoundRobin => "rr".to_owned(),
         Create::MostFree { secs } => format!("mfs:{secs}"),
+        Create::TopDownMostFree { low, secs } => format!("tdmfs:{low}:{secs}"),
+        Create::MostFreeRoundRobin { low, secs } => format!("mfsrr:{low}:{secs}"),
+        Create::ParentMostFree { secs } => format!("pmfs:{secs}"),
+        Create::ParentMostFreeRoundRobin { low, secs } => format!("pmfsrr:{low}:{secs}"),
     }
 }
 
-/// The options that differ from the defaults, as AUFS would show them in `/proc/mounts`; `udba` always.
+/// Formats `udba` and the options that differ from their defaults, as AUFS does in `/proc/mounts`.
 pub fn option_words(s: &Settings) -> String {
     let mut words = vec![format!("udba={:?}", s.udba).to_lowercase()];
     if s.create != Create::default() {
         words.push(format!("create={}", create_words(s.create)));
     }
-    if s.read_only {
-        words.push("ro".to_owned());
-    }
+    let flags = [
+        (s.copy_up == CopyUp::BottomUpParent, "cpup=bup"),
+        (s.copy_up == CopyUp::BottomUp, "cpup=bu"),
+        (s.show_whiteouts, "shwh"),
+        (s.no_plink, "noplink"),
+        (s.always_opaque, "diropq=a"),
+        (s.sum, "sum"),
+        (s.read_only, "ro"),
+    ];
+    words.extend(flags.into_iter().filter(|(on, _)| *on).map(|(_, word)| word.to_owned()));
     words.join(",")
 }

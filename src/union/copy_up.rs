@@ -1,50 +1,54 @@
-//! Copy-up: before something on a read-only branch changes, it is copied to a writable branch above.
+//! Copy-up: an object on a read-only branch is copied to a writable branch before it is changed.
 //!
-//! The copy is made under a temporary name, content first, then owner, attributes, mode and times, and renamed to its name
-//! when it is whole; so it is never half visible. The object keeps its number, open files go on with the new copy at
-//! their next read or write, and the times of the directory around it do not change.
+//! The copy is made under a temporary name: first the content, then the owner, extended attributes,
+//! mode and times. It is renamed into place when it is complete, so a partial copy is never
+//! visible. The object keeps its inode number, open files switch to the copy at their next read or
+//! write, and the parent directory's times do not change.
 //!
-//! **Nobody waits for a copy but who wants the copy.** Copying takes as long as the file is big; the lock for changes is held
-//! only to make ready (parents, a temporary name) and to finish. Whatever happened to the object meanwhile is noticed then, and
-//! the copy thrown away and begun anew. One object is copied by one thread at a time.
+//! **A copy blocks only the operations that need it.** The change lock is held only to prepare the
+//! copy (parent directories, a temporary name) and to finish it. If the object changed in between,
+//! the copy is discarded and started again. Only one thread copies an object at a time.
 //!
-//! A file that has lost its last name but is still held open is copied to a name in `.wh..wh.orph` that is removed at once.
-//! A file with several names becomes a pseudo-link (see `super::plink`).
+//! An open file that has lost its last name is copied to a temporary name in `.wh..wh.orph`, which
+//! is removed immediately. A file with several names becomes a pseudo-link (see `plink`).
 
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
-use super::attributes::{dress, keep_times};
+use super::attributes::{copy_attributes, keep_times};
 use super::branch::{At, Branch, Errno, Key, Kind, Replace, Result, Stat};
 use super::file::Located;
 use super::inode::{BranchDir, Member, Node, Opened};
+use super::options::CopyOnOpen;
 use super::plink::Plink;
+use super::policy::CopyUp;
 use super::target_branch::clear;
 use super::{Changes, Union, reserved_names};
 
-/// A copy that is being made.
+/// A copy-up in progress.
 struct Copying<B: Branch> {
     top: Arc<Member<B>>,
     from: Located<B>,
-    /// The name that the copy gets: the source's, or of a pseudo-link one of those that stand for it.
+    /// The final name of the copy: the source's name or, for a pseudo-link, one of its names.
     name: (Arc<Node<B>>, OsString),
-    /// The directory below that takes the copy.
+    /// The branch directory that receives the copy.
     at: BranchDir<B>,
-    /// The copy's name until it is whole.
+    /// The name of the copy until it is complete.
     temporary: OsString,
-    /// The copy of a file's content, still empty.
+    /// The new, still empty file, if the source is a regular file.
     file: Option<B::File>,
 }
 
-/// From how many bytes on a file is copied before an operation takes the lock for changes.
+/// A file larger than this is copied up before rename or link takes the change lock.
 pub(super) const AHEAD: u64 = 1 << 20;
 
 impl<B: Branch> Union<B> {
-    /// Makes sure that an object can be changed where it is; copies it up if not. Of a file that is about to be cut to
-    /// `size` only that much is copied.
+    /// Copies an object up unless its branch is writable. If the file is about to be truncated to
+    /// `size`, only that much is copied.
     ///
     /// # Errors
-    /// `EROFS` if no writable branch is at or above; those of copying.
+    /// `EROFS` if there is no writable branch at or above the object, or any error from copying.
     pub fn make_writable(&self, node: &Arc<Node<B>>, size: Option<u64>) -> Result<()> {
         if self.shape.read().settings.read_only {
             return Err(Errno::EROFS);
@@ -52,8 +56,48 @@ impl<B: Branch> Union<B> {
         if node.state.read().top.writable() {
             return Ok(());
         }
+        self.copy_until(node, size, self.settings().copy_up, Member::writable)
+    }
+
+    /// Copies an object that is being opened to the nearest writable branch above it, if its branch
+    /// has `+coo_reg`, `+coo_all` or `+moo`. Does nothing if there is no such writable branch.
+    pub(crate) fn copy_on_open(&self, node: &Arc<Node<B>>) -> Result<()> {
+        let top = node.state.read().top.clone();
+        let mode = top.permission().copy_on_open;
+        let applies =
+            matches!((mode, node.kind), (Some(_), Kind::File) | (Some(CopyOnOpen::All), Kind::Dir));
+        if !applies || node.name().is_none() {
+            return Ok(());
+        }
+        let moves = mode == Some(CopyOnOpen::Move) && top.writable();
+        let source = if moves { self.locate(node).ok() } else { None };
+        match self.copy_until(node, None, CopyUp::BottomUp, |now| now.id != top.id) {
+            Err(Errno::EROFS) => return Ok(()),
+            copied => copied?,
+        }
+        let Some(Located { dir, name, stat, .. }) = source else { return Ok(()) };
+        let _changes = self.changing();
+        // A concurrent open may have removed the source already.
+        if top.branch.stat(At::Name(&dir, &name)).is_ok_and(|now| now.key == stat.key) {
+            top.branch.unlink(&dir, &name)?;
+            if stat.nlink == 1 {
+                // The branch can reuse the key, but its computed number now belongs to the copy.
+                self.table.lock().exception(stat.key);
+            }
+        }
+        Ok(())
+    }
+
+    /// Copies an object up, one thread at a time, until `done` accepts the branch that serves it.
+    fn copy_until(
+        &self,
+        node: &Arc<Node<B>>,
+        size: Option<u64>,
+        policy: CopyUp,
+        done: impl Fn(&Member<B>) -> bool,
+    ) -> Result<()> {
         let _alone = node.copying.lock();
-        while !node.state.read().top.writable() {
+        while !done(&node.state.read().top) {
             if node.name().is_none() && node.ino != super::ROOT {
                 return self.copy_orphan(node, size);
             }
@@ -61,17 +105,17 @@ impl<B: Branch> Union<B> {
                 let mut changes = self.changing();
                 let top = node.state.read().top.clone();
                 let parent = node.name().map_or_else(|| node.clone(), |(parent, _)| parent);
-                let target = self.place_up(&mut changes, &parent, &top)?;
+                let target = self.place_up_with(&mut changes, &parent, &top, policy)?;
                 return self.ensure_dir(&mut changes, node, &target).map(drop);
             }
-            let Some(copying) = self.begin(node)? else { continue };
+            let Some(copying) = self.begin(node, policy)? else { continue };
             let made = copying.carry_out(size);
             self.finish(node, &copying, made)?;
         }
         Ok(())
     }
 
-    /// How many bytes would be copied before an object could be changed.
+    /// Returns the number of bytes that must be copied up before the object can be changed.
     pub fn to_copy(&self, node: &Arc<Node<B>>) -> u64 {
         if node.kind != Kind::File || node.state.read().top.writable() {
             return 0;
@@ -79,12 +123,12 @@ impl<B: Branch> Union<B> {
         self.attributes(node).map_or(0, |stat| stat.size)
     }
 
-    /// Makes the directory ready that takes the copy. `None` if the object has just lost its name.
-    fn begin(&self, node: &Arc<Node<B>>) -> Result<Option<Copying<B>>> {
+    /// Prepares a copy-up. Returns `None` if the object has just lost its name.
+    fn begin(&self, node: &Arc<Node<B>>, policy: CopyUp) -> Result<Option<Copying<B>>> {
         let mut changes = self.changing();
         let Some((parent, _)) = node.name() else { return Ok(None) };
         let top = node.state.read().top.clone();
-        let target = self.place_up(&mut changes, &parent, &top)?;
+        let target = self.place_up_with(&mut changes, &parent, &top, policy)?;
         self.prepare(&mut changes, node, top, &target).map(Some)
     }
 
@@ -95,6 +139,9 @@ impl<B: Branch> Union<B> {
         top: Arc<Member<B>>,
         target: &Arc<Member<B>>,
     ) -> Result<Copying<B>> {
+        if node.pinned.load(Relaxed) {
+            return Err(Errno::EXDEV);
+        }
         let from = self.locate(node)?;
         let own = from.parent.clone().map(|parent| (parent, from.name.clone()));
         let name = own.or_else(|| node.name()).ok_or(Errno::ESTALE)?;
@@ -106,7 +153,7 @@ impl<B: Branch> Union<B> {
         Ok(Copying { top, from, name, at, temporary, file })
     }
 
-    /// Gives a whole copy its name, if what it is a copy of is still there; otherwise it is removed.
+    /// Renames a complete copy into place, or removes it if the source has changed meanwhile.
     fn finish(&self, node: &Arc<Node<B>>, copying: &Copying<B>, made: Result<()>) -> Result<()> {
         let mut changes = self.changing();
         let unchanged = {
@@ -125,7 +172,7 @@ impl<B: Branch> Union<B> {
         done.inspect_err(|_| clear(&copying.at, &copying.temporary))
     }
 
-    /// Copies an object up to a branch, under the lock for changes: for what is small, or was copied ahead.
+    /// Copies an object up while holding the change lock. Large files should be copied beforehand.
     pub(super) fn copy_up(
         &self,
         changes: &mut Changes,
@@ -141,7 +188,7 @@ impl<B: Branch> Union<B> {
             return Ok(());
         }
         if top.index() < target.index() {
-            // Its copy is higher already, under another name (a pseudo-link): never down.
+            // It is a pseudo-link whose copy is on a higher branch. Never copy downwards.
             return Err(Errno::EXDEV);
         }
         let copying = self.prepare(changes, node, top, target)?;
@@ -149,7 +196,7 @@ impl<B: Branch> Union<B> {
         done.inspect_err(|_| clear(&copying.at, &copying.temporary))
     }
 
-    /// The moment at which a copy becomes the top copy.
+    /// Makes the copy the object's top copy.
     fn take_place(
         &self,
         _changes: &mut Changes,
@@ -159,7 +206,7 @@ impl<B: Branch> Union<B> {
         let Copying { top, from, name: (_, name), at, temporary, .. } = copying;
         let target = &at.member;
         let kept = target.branch.stat(At::Dir(&at.dir))?;
-        let plink = if from.stat.nlink > 1 {
+        let plink = if from.stat.nlink > 1 && !self.settings().no_plink {
             self.link_plink(node, &from.stat, at, temporary)
         } else {
             None
@@ -167,12 +214,24 @@ impl<B: Branch> Union<B> {
         target.branch.rename(&at.dir, temporary, &at.dir, name, Replace::No)?;
         keep_times(at, &kept);
         let new = target.branch.stat(At::Name(&at.dir, name))?;
+        let split = plink.is_none() && from.stat.nlink > 1;
         self.moved_up(node, target, &from.stat, &new, plink);
-        self.tell_copied(node, top, target, if node.kind == Kind::File { new.size } else { 0 });
+        if split {
+            self.split_names(node, &copying.name);
+        }
+        self.emit_copied(node, top, target, if node.kind == Kind::File { new.size } else { 0 });
         Ok(())
     }
 
-    /// Remembers that the top copy of a node is another now.
+    /// Keeps only the copied name of a hard-linked file that did not get a pseudo-link. The other
+    /// names still refer to the old file, and must be looked up again.
+    fn split_names(&self, node: &Node<B>, (parent, name): &(Arc<Node<B>>, OsString)) {
+        let is_other = |(p, n): &mut (Arc<Node<B>>, OsString)| p.ino != parent.ino || n != name;
+        let others: Vec<_> = node.state.write().names.extract_if(.., is_other).collect();
+        others.iter().for_each(|(parent, name)| self.host.name_changed(parent.ino, name));
+    }
+
+    /// Updates a node after its top copy has changed.
     fn moved_up(
         &self,
         node: &Arc<Node<B>>,
@@ -190,7 +249,7 @@ impl<B: Branch> Union<B> {
         table.tie(node, new.key);
         table.untie(node, old.key);
         if plink.is_none() && old.nlink > 1 {
-            // The other names are another file from now on.
+            // Without a pseudo-link, the other names now refer to a separate file.
             table.exception(old.key);
         }
         drop(table);
@@ -199,7 +258,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Gives a copy its name among the pseudo-links; `None` if that cannot be: then the other names keep the old file.
+    /// Links a copy into the pseudo-link directory. Returns `None` on failure, in which case the
+    /// other names keep the old file.
     fn link_plink(
         &self,
         node: &Node<B>,
@@ -216,7 +276,7 @@ impl<B: Branch> Union<B> {
         Some(Plink { member: at.member.clone(), dir, name, copy, others: old.nlink - 1 })
     }
 
-    /// Copies a nameless open file to a nameless file on a writable branch.
+    /// Copies an open, unlinked file to an unlinked file on a writable branch.
     fn copy_orphan(&self, node: &Arc<Node<B>>, size: Option<u64>) -> Result<()> {
         let (opened, top) = {
             let state = node.state.read();
@@ -225,7 +285,7 @@ impl<B: Branch> Union<B> {
         let (copy, target) = self.nameless_file(node, &top)?;
         let stat = top.branch.stat(At::File(&*opened.file))?;
         B::copy(&opened.file, &copy, size.map_or(stat.size, |s| s.min(stat.size)))?;
-        dress(&top, At::File(&*opened.file), &target, At::File(&copy), &stat, true)?;
+        copy_attributes(&top, At::File(&*opened.file), &target, At::File(&copy), &stat, true)?;
         let key: Key = target.branch.stat(At::File(&copy))?.key;
         let mut state = node.state.write();
         (state.top, state.key) = (target, key);
@@ -233,7 +293,7 @@ impl<B: Branch> Union<B> {
         Ok(())
     }
 
-    /// A new file without a name, on the branch to which something at the top would be copied.
+    /// Creates an unlinked file on the branch that a copy-up in the root directory would use.
     fn nameless_file(&self, node: &Node<B>, top: &Member<B>) -> Result<(B::File, Arc<Member<B>>)> {
         let mut changes = self.changing();
         let target = self.place_up(&mut changes, &self.root(), top)?;
@@ -258,7 +318,7 @@ impl<B: Branch> Copying<B> {
             let source = top.branch.open(&from.dir, &from.name, false)?;
             B::copy(&source, copy, size.map_or(from.stat.size, |s| s.min(from.stat.size)))?;
         }
-        dress(
+        copy_attributes(
             top,
             At::Name(&from.dir, &from.name),
             &at.member,
@@ -269,7 +329,7 @@ impl<B: Branch> Copying<B> {
     }
 }
 
-/// Makes an object of the same kind under a temporary name; a file's content is still missing.
+/// Creates an object of the source's type under a temporary name, without a file's content.
 fn blank<B: Branch>(
     top: &Member<B>,
     from: &Located<B>,

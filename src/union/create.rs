@@ -1,8 +1,9 @@
-//! Making names: files, directories, special files, links.
+//! Creating files, directories, special files and links.
 //!
-//! The policy chooses a branch; the directories it lacks are made there; the new name is made; and only then a whiteout of
-//! the name on that branch is removed. A directory that takes the place of a whited-out one is made opaque before it gets
-//! its name, so that nothing of the old one shines through for a moment.
+//! The policy chooses a branch, missing parent directories are created there, and the new name is
+//! created. Only then is a whiteout for the name removed from that branch. A directory that
+//! replaces a whited-out one is made opaque before it gets its name, so the old contents are never
+//! visible.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -16,7 +17,7 @@ use super::policy::Create;
 use super::target_branch::Chosen;
 use super::{Caller, Changes, Union, reserved_names};
 
-/// What is to be made. Modes are permission bits before the mask.
+/// The object to create. Modes are permission bits before the umask is applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum New<'a> {
     File(u32),
@@ -27,7 +28,8 @@ pub enum New<'a> {
 }
 
 impl<B: Branch> Union<B> {
-    /// Makes a name; gives its node, held once, with its attributes. A regular file is left open for writing.
+    /// Creates a name. Returns its node, with one reference, and its attributes. A regular file is
+    /// left open for writing.
     pub fn make(
         &self,
         parent: &Arc<Node<B>>,
@@ -42,7 +44,7 @@ impl<B: Branch> Union<B> {
         let policy = self.settings().create;
         let mut chosen = self.place_new(&mut changes, parent, name, dir, policy)?;
         let at = match self.ensure_dir(&mut changes, parent, &chosen.member) {
-            // On that branch something that is no directory stands in the way, unseen: stay where the parent is.
+            // A hidden non-directory on that branch is in the way, so use the parent's branch.
             Err(Errno::EEXIST | Errno::ENOTDIR) => {
                 chosen = self.place_new(&mut changes, parent, name, dir, Create::TopDownParent)?;
                 self.ensure_dir(&mut changes, parent, &chosen.member)?
@@ -56,7 +58,7 @@ impl<B: Branch> Union<B> {
             _ => self.make_other(parent, &at, name, new, caller)?,
         };
         if chosen.whiteout {
-            // Should that fail, it hides nothing any more: the name beside it counts.
+            // A failure is harmless, because a name takes precedence over a whiteout beside it.
             let _ = self.remove_whiteout(&at, name, || parent.path_of(name));
         }
         show_change(parent, &at);
@@ -134,7 +136,7 @@ impl<B: Branch> Union<B> {
     ) -> Result<Stat> {
         let branch = &at.member.branch;
         let mode = self.masked(parent, at, mode, caller.umask);
-        let opaque = chosen.whiteout;
+        let opaque = chosen.whiteout || self.settings().always_opaque;
         if !opaque {
             branch.mkdir(&at.dir, name, mode)?;
             let stat = branch.stat(At::Name(&at.dir, name))?;
@@ -152,10 +154,10 @@ impl<B: Branch> Union<B> {
         })
     }
 
-    /// Gives an object a second name; gives its attributes. It is held once more.
+    /// Creates a hard link. Returns the node, with one more reference, and its attributes.
     ///
     /// # Errors
-    /// `EPERM` for directories and reserved names, `EROFS`, `EXDEV`; those of the branch.
+    /// `EPERM` for directories and reserved names, `EROFS`, `EXDEV`, or an error from the branch.
     pub fn link(
         &self,
         node: &Arc<Node<B>>,
@@ -174,7 +176,7 @@ impl<B: Branch> Union<B> {
         let source = self.locate(node).map_err(|_| Errno::ENOENT)?;
         let top = node.state.read().top.clone();
         let chosen = self.place_new(&mut changes, parent, name, true, self.settings().create);
-        // Below where the new name is hidden it would not be seen.
+        // The link would be invisible below the branch that hides the new name.
         let floor = chosen.as_ref().ok().and_then(|c| c.floor.clone());
         let hidden =
             |member: &Member<B>| floor.as_ref().is_some_and(|floor| member.index() > floor.index());
@@ -198,7 +200,7 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Refuses to make anything in a directory that has been removed.
+/// Returns `ENOENT` if the directory has been removed.
 pub(super) fn alive<B: Branch>(dir: &Node<B>) -> Result<()> {
     if dir.ino != super::ROOT && dir.name().is_none() { Err(Errno::ENOENT) } else { Ok(()) }
 }

@@ -1,4 +1,4 @@
-//! What a union reports: the payload of a world event.
+//! The events that a union reports.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,8 +12,8 @@ pub struct BranchInfo {
     pub free: u64,
 }
 
-/// Something that happened in a union mount. Paths are within the union and begin with `/`; branches are named by their
-/// index at that moment, 0 topmost.
+/// Something that happened in a union mount. Paths are relative to the mount point and start with
+/// `/`. A branch is identified by its index at the time, where 0 is the topmost.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum UnionEvent {
@@ -21,27 +21,27 @@ pub enum UnionEvent {
     Branches {
         at: String,
         branches: Vec<BranchInfo>,
-        /// Options that differ from the defaults, and how direct changes are noticed.
+        /// The `udba` option, and the other options that differ from their defaults.
         options: String,
-        /// What led to it: `mount`, `append:/b=ro`.
+        /// The cause, such as `mount` or `remount append:/b=ro`.
         because: String,
     },
-    /// The union is there no more.
+    /// The union was unmounted.
     Unmounted { at: String },
-    /// A branch was chosen for a new name, by a policy in the words of the option: `tdp`, `rr`.
+    /// A branch was chosen for a new name. `policy` is the `create=` value, such as `tdp` or `rr`.
     Placed { at: String, path: String, branch: usize, policy: String },
     /// An object was copied to a writable branch because it was about to change.
     CopiedUp { at: String, path: String, from: usize, to: usize, bytes: u64 },
-    /// A whiteout was made: the name below is hidden from now on.
+    /// A whiteout was created, which hides the name on lower branches.
     WhiteoutMade { at: String, path: String, branch: usize },
     /// A whiteout was removed, because its name exists again.
     WhiteoutRemoved { at: String, path: String, branch: usize },
     /// A directory was made opaque: lower directories of the name are not merged.
     MadeOpaque { at: String, path: String, branch: usize },
-    /// A name was removed from a branch; `None`: it was hidden only.
+    /// A name was removed from a branch. `branch` is `None` if the name was only hidden.
     Removed { at: String, path: String, branch: Option<usize> },
-    /// A name is another now, on that branch.
+    /// A name was renamed on this branch.
     Renamed { at: String, from: String, to: String, branch: usize },
-    /// A branch was changed by somebody who did not go through the union, and caches were corrected.
+    /// A branch was changed without going through the union, and the caches were invalidated.
     ChangedDirectly { at: String, path: String },
 }

@@ -1,7 +1,8 @@
-//! What is done with one object: attributes, content, extended attributes.
+//! Operations on a single object: attributes, content and extended attributes.
 //!
-//! What is read and written goes through the files that [`super::open`] keeps open.
+//! Reads and writes use the files that [`super::open`] keeps open.
 
+use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -11,7 +12,7 @@ use super::inode::{BranchDir, Last, Node, State};
 use super::options::Udba;
 use super::{Caller, Union};
 
-/// Where the top copy of an object other than a directory is.
+/// The location of a non-directory's top copy.
 pub struct Located<B: Branch> {
     /// The directory in the union; `None` for a pseudo-link.
     pub parent: Option<Arc<Node<B>>>,
@@ -20,14 +21,14 @@ pub struct Located<B: Branch> {
     pub stat: Stat,
 }
 
-/// Tells whether who writes is outside of a group.
+/// Returns true if the writing process is not a member of the given group.
 pub type Outsider<'a> = &'a dyn Fn(u32) -> bool;
 
 impl<B: Branch> Union<B> {
     /// Finds the top copy under any of its names.
     ///
     /// # Errors
-    /// `ESTALE` if none of the names stands for it any more: the branch was changed directly.
+    /// `ESTALE` if none of the names refers to it, because the branch was changed directly.
     pub(super) fn locate(&self, node: &Node<B>) -> Result<Located<B>> {
         let (top, key, anchor, names) = {
             let state = node.state.read();
@@ -48,10 +49,10 @@ impl<B: Branch> Union<B> {
         Err(Errno::ESTALE)
     }
 
-    /// Attributes of an object.
+    /// Returns the attributes of an object.
     ///
     /// # Errors
-    /// `ESTALE` if it vanished below; those of the branches.
+    /// `ESTALE` if it has disappeared from its branch, or an error from a branch.
     pub fn attributes(&self, node: &Node<B>) -> Result<Stat> {
         if node.kind == Kind::Dir {
             return dir_attributes(node);
@@ -70,7 +71,7 @@ impl<B: Branch> Union<B> {
         Ok(stat)
     }
 
-    /// Attributes of what has no name but is held.
+    /// Returns the attributes of an object that is still referenced but has no name.
     fn nameless(&self, node: &Node<B>) -> Result<Stat> {
         let state = node.state.read();
         match (&state.file, state.last) {
@@ -86,7 +87,7 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Runs `f` on the top copy, by whichever way reaches it.
+    /// Runs `f` on the top copy, by its name if it has one and otherwise by its open file.
     fn with_top<T>(&self, node: &Node<B>, f: impl Fn(&B, At<'_, B>) -> Result<T>) -> Result<T> {
         if node.kind == Kind::Dir {
             let place = node.places().first().cloned().ok_or(Errno::ESTALE)?;
@@ -102,7 +103,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Changes attributes; copies up first. With `strip`, set-id bits of a file that is cut are cleared ([`Union::strip_ids`]).
+    /// Changes attributes, copying up first. If `strip` is given, truncation also clears the set-id
+    /// bits ([`Union::strip_ids`]).
     pub fn set_attributes(
         &self,
         node: &Arc<Node<B>>,
@@ -126,8 +128,9 @@ impl<B: Branch> Union<B> {
         self.attributes(node)
     }
 
-    /// Clears the set-user-id bit, and the set-group-id bit of a file that is group-executable or whose group the writer is not
-    /// in, after a write by an ordinary user; whether there was one.
+    /// Clears set-id bits as a write by an ordinary user does. Set-user-id is always cleared.
+    /// Set-group-id is cleared if the file is group-executable or the writer is not in its group.
+    /// Returns true if a bit was cleared.
     pub fn strip_ids(&self, node: &Arc<Node<B>>, outsider: Outsider<'_>) -> Result<bool> {
         let stat = self.attributes(node)?;
         let group = stat.mode & 0o2000 != 0 && (stat.mode & 0o010 != 0 || outsider(stat.gid));
@@ -175,8 +178,8 @@ impl<B: Branch> Union<B> {
         self.with_top(node, |branch, at| branch.set_xattr(at, name, value, flags))
     }
 
-    /// Removes an extended attribute; copies up first. An ACL that is not there is removed without complaint, as on any file
-    /// system.
+    /// Removes an extended attribute, copying up first. Removing an ACL that does not exist
+    /// succeeds, as on other file systems.
     pub fn remove_xattr(&self, node: &Arc<Node<B>>, name: &OsStr) -> Result<()> {
         match self.xattr(node, name) {
             Err(Errno::ENODATA) if name.as_encoded_bytes().starts_with(b"system.posix_acl_") => {
@@ -189,12 +192,20 @@ impl<B: Branch> Union<B> {
         self.with_top(node, |branch, at| branch.remove_xattr(at, name))
     }
 
-    /// Room: that of the topmost branch.
+    /// Returns the disk usage of the topmost branch or, with `sum`, of all distinct file systems.
     pub fn space(&self) -> Result<Space> {
-        self.members().first().ok_or(Errno::EIO)?.branch.space()
+        let members = self.members();
+        if !self.settings().sum {
+            return members.first().ok_or(Errno::EIO)?.branch.space();
+        }
+        let mut by_device = BTreeMap::new();
+        for branch in members.iter().map(|member| &member.branch) {
+            by_device.insert(branch.stat(At::Dir(&branch.root()))?.key.dev, branch.space()?);
+        }
+        Ok(total(&by_device.into_values().collect::<Vec<_>>()))
     }
 
-    /// The owner and mode that a new object should have, set if it has others.
+    /// Gives a new object the caller's owner and group if it does not have them yet.
     pub(super) fn own(
         &self,
         branch: &B,
@@ -220,8 +231,7 @@ impl<B: Branch> Union<B> {
         branch.stat(At::Name(dir, name))
     }
 
-    /// The permission bits of a new object in a directory: without the caller's mask, unless the directory has a default
-    /// ACL.
+    /// Returns the mode for a new object. The umask applies unless the directory has a default ACL.
     pub(super) fn masked(&self, parent: &Node<B>, at: &BranchDir<B>, mode: u32, umask: u32) -> u32 {
         if umask & mode == 0 || self.has_default_acl(parent, at) { mode } else { mode & !umask }
     }
@@ -243,6 +253,22 @@ impl<B: Branch> Union<B> {
     }
 }
 
+/// Adds up the disk usage of several file systems, in units of the smallest block size.
+fn total(spaces: &[Space]) -> Space {
+    let bsize = spaces.iter().map(|space| space.bsize.max(1)).min().unwrap_or(4096);
+    let sum = |field: &dyn Fn(&Space) -> u64| spaces.iter().map(field).fold(0, u64::saturating_add);
+    let blocks = |field: fn(&Space) -> u64| sum(&|s| field(s).saturating_mul(s.bsize / bsize));
+    Space {
+        bsize,
+        blocks: blocks(|space| space.blocks),
+        bfree: blocks(|space| space.bfree),
+        bavail: blocks(|space| space.bavail),
+        files: sum(&|space| space.files),
+        ffree: sum(&|space| space.ffree),
+        read_only: spaces.iter().all(|space| space.read_only),
+    }
+}
+
 /// A directory's attributes are its top copy's, but the link counts of all copies are added up.
 fn dir_attributes<B: Branch>(node: &Node<B>) -> Result<Stat> {
     let state = node.state.read();
@@ -261,7 +287,7 @@ fn dir_attributes<B: Branch>(node: &Node<B>) -> Result<Stat> {
     Ok(stat)
 }
 
-/// The link count of a directory to which a lower copy with `more` is added: `.` and its own name are counted once.
+/// Adds a lower copy's link count to a directory's, counting `.` and its own name only once.
 pub(super) fn more_links(links: u32, more: u32) -> u32 {
     links.saturating_add(more.saturating_sub(2))
 }

@@ -1,13 +1,14 @@
-//! Nodes: what the union remembers of each object that somebody holds.
+//! Nodes: the union's state for each object that the kernel references.
 //!
-//! A node is one file or merged directory under one stable number. It knows the names it was found under, which branch
-//! serves it (its *top*), and, for a directory, the held directories that are merged into it, topmost first. The table
-//! finds a node by its number, and by the identity (device and inode) of each of its copies: so several hard links, and
-//! a file before and after its copy-up, are one node.
+//! A node is one file or merged directory with a stable inode number. It records its known names,
+//! the branch that serves it (its *top*) and, for a directory, the branch directories that are
+//! merged into it (its *places*), topmost first. The table finds a node by its number or by the key
+//! (device and inode) of any of its copies. Hard links therefore share one node, and a file keeps
+//! its node across a copy-up.
 //!
-//! **Numbers.** A number is made from the identity below, the device's slot in the high 16 bits, and so needs no table as
-//! large as AUFS's xino; only what is exceptional (copied up, or clashing) is written down. Numbers are stable while the
-//! union is mounted.
+//! **Inode numbers.** A number is the branch's inode number with a slot for the device in the upper
+//! 16 bits, so no large table like AUFS's xino is needed. Only exceptions (copied-up files and
+//! collisions) are stored. Numbers are stable while the union is mounted.
 
 use parking_lot::{Mutex, RwLock};
 use std::collections::HashMap;
@@ -21,33 +22,35 @@ use super::branch::{Branch, Key, Kind, Stat};
 pub use super::branch::{BranchDir, BranchDirs, Member};
 use super::merged_listing::Listing;
 
-/// Number of the union's top directory.
+/// The inode number of the union's root directory.
 pub const ROOT: u64 = 1;
 
 /// One object of the union.
 pub struct Node<B: Branch> {
     pub ino: u64,
     pub kind: Kind,
-    /// How many times it was given out and not yet forgotten.
+    /// The reference count: lookups that have not been forgotten yet.
     pub lookups: AtomicU64,
     pub state: RwLock<State<B>>,
-    /// The merged listing that a reader of the directory is going through.
+    /// The directory's most recent merged listing.
     pub listing: Mutex<Option<Arc<Listing<B>>>>,
-    /// Which copies of a directory are watched for direct changes: a mark of the watcher's, 0 at first.
+    /// The watcher's record of which places are watched. It starts at 0.
     pub watched: AtomicUsize,
     /// Whether a directory has a default ACL: 0 unknown, 1 no, 2 yes.
     pub default_acl: AtomicU8,
-    /// Whether it was written since [`super::Union::rest`] last looked.
+    /// Whether it was written since the last call of [`super::Union::rest`].
     pub wrote: AtomicBool,
     /// Whether the kernel may hold pages of its content.
     pub paged: AtomicBool,
-    /// How many objects of a directory the kernel asked for singly since it last read the listing.
+    /// The number of entries that the kernel requested one by one since it last read the listing.
     pub singly: AtomicU32,
     /// Held while it is copied up, so that it is copied once.
     pub copying: Mutex<()>,
+    /// Whether the kernel has its branch file open (passthrough), so that it cannot be copied up.
+    pub(crate) pinned: AtomicBool,
 }
 
-/// An open file below.
+/// An open branch file.
 pub struct Opened<B: Branch> {
     pub file: Arc<B::File>,
     pub writable: bool,
@@ -59,34 +62,36 @@ impl<B: Branch> Clone for Opened<B> {
     }
 }
 
-/// What changes of a node.
+/// The mutable part of a node.
 pub struct State<B: Branch> {
-    /// The names it was found under. None: it has been removed and lives only as long as somebody holds it.
+    /// Its known names. If there are none, it was removed and exists only while it is referenced.
     pub names: Vec<(Arc<Node<B>>, OsString)>,
     pub top: Arc<Member<B>>,
     pub key: Key,
     /// A directory's copies; empty for anything else.
     pub places: BranchDirs<B>,
-    /// The branch where merging stopped because of an opaque mark or a whiteout, here or above: nothing lower is visible.
+    /// The branch where a whiteout or opaque marker, here or in an ancestor, stopped the merge.
+    /// Lower branches are not visible.
     pub floor: Option<Arc<Member<B>>>,
-    /// The open file below, kept for the next read or write.
+    /// The open branch file, kept for the next read or write.
     pub file: Option<Opened<B>>,
-    /// A pseudo-link: where the top copy is when the names still stand for an older one.
+    /// For a pseudo-link, the location of the top copy. The names still refer to the old file.
     pub anchor: Option<(B::Dir, OsString)>,
     pub last: Option<Last>,
 }
 
-/// Attributes that are remembered of an object.
+/// Cached attributes of an object.
 #[derive(Debug, Clone, Copy)]
 pub enum Last {
-    /// Of a file on a branch that takes no writes: what they were at a moment of the union, and are until the next; on a rr branch for good.
+    /// The attributes of a file on a read-only branch, valid for the given generation of the union.
+    /// On an `rr` branch they stay valid.
     Seen(u64, Stat),
-    /// All that is left of a removed object that cannot be held open.
+    /// The last attributes of a removed object that cannot be kept open.
     Ghost(Stat),
 }
 
 impl<B: Branch> Node<B> {
-    /// A node that nobody holds yet.
+    /// Creates a node without references.
     pub fn new(ino: u64, kind: Kind, state: State<B>) -> Self {
         Self {
             ino,
@@ -100,6 +105,7 @@ impl<B: Branch> Node<B> {
             paged: AtomicBool::new(false),
             singly: AtomicU32::new(0),
             copying: Mutex::new(()),
+            pinned: AtomicBool::new(false),
         }
     }
 
@@ -134,7 +140,7 @@ impl<B: Branch> Node<B> {
         format!("{}/{}", self.path(), name.to_string_lossy())
     }
 
-    /// Whether this directory is `other` or lies below it.
+    /// Returns true if this directory is `other` or a descendant of it.
     pub fn is_within(&self, other: &Node<B>) -> bool {
         let mut at = self.name();
         let mut inside = self.ino == other.ino;
@@ -146,7 +152,7 @@ impl<B: Branch> Node<B> {
     }
 }
 
-/// All nodes that somebody holds, and the numbers that are exceptions.
+/// All referenced nodes, and the inode numbers that are not computed.
 pub struct Table<B: Branch> {
     nodes: HashMap<u64, Arc<Node<B>>>,
     by_key: HashMap<Key, Arc<Node<B>>>,
@@ -171,12 +177,12 @@ impl<B: Branch> Table<B> {
         self.nodes.get(&ino).cloned()
     }
 
-    /// The node that has a copy of this identity.
+    /// Returns the node that has a copy with this key.
     pub fn by_key(&self, key: Key) -> Option<Arc<Node<B>>> {
         self.by_key.get(&key).cloned()
     }
 
-    /// The number of whatever has this identity.
+    /// Returns the union's inode number for a key.
     pub fn number(&mut self, key: Key) -> u64 {
         if let Some(number) = self.numbers.get(&key) {
             return *number;
@@ -189,7 +195,7 @@ impl<B: Branch> Table<B> {
         self.exception(key)
     }
 
-    /// Gives a number of its own to an identity whose computed number is taken.
+    /// Assigns a separate number to a key whose computed number is in use.
     pub fn exception(&mut self, key: Key) -> u64 {
         self.clashes += 1;
         let number = 0x7fff << INO_BITS | self.clashes;
@@ -202,7 +208,7 @@ impl<B: Branch> Table<B> {
         keys.into_iter().for_each(|key| drop(self.by_key.insert(key, node.clone())));
     }
 
-    /// Ties a further identity to a node, and the node's number to it.
+    /// Associates another key with a node and with its number.
     pub fn tie(&mut self, node: &Arc<Node<B>>, key: Key) {
         if self.number(key) != node.ino {
             self.numbers.insert(key, node.ino);
@@ -210,25 +216,25 @@ impl<B: Branch> Table<B> {
         self.by_key.insert(key, node.clone());
     }
 
-    /// Unties an identity that no longer stands for `node`.
+    /// Removes the association of a key with `node`.
     pub fn untie(&mut self, node: &Node<B>, key: Key) {
         if self.by_key.get(&key).is_some_and(|n| std::ptr::eq(&**n, node)) {
             self.by_key.remove(&key);
         }
     }
 
-    /// The object of this identity is gone below: its identity may come back for another.
+    /// Forgets a key whose object was deleted, because the branch may reuse the key.
     pub fn bury(&mut self, node: &Node<B>, key: Key) {
         self.untie(node, key);
         self.numbers.remove(&key);
     }
 
-    /// Forgets the exceptional number of an identity that is gone below.
+    /// Forgets the stored number of a key whose object was deleted.
     pub fn unnumber(&mut self, key: Key) {
         self.numbers.remove(&key);
     }
 
-    /// Takes back `count` look-ups of a node; gives it back when nobody holds it any more.
+    /// Drops `count` references. Returns the node if that removed it from the table.
     pub fn forget(&mut self, ino: u64, count: u64) -> Option<Arc<Node<B>>> {
         if ino == ROOT {
             return None;

@@ -1,10 +1,16 @@
-//! Looking a name up: which branch answers, and what is merged.
+//! Name lookup: which branch serves a name, and which directories are merged.
 //!
-//! Top-down over the places of the directory. The first entry found fixes what the name is. A file ends the walk; for a
-//! directory it goes on and collects the directories of the same name below; an entry of another kind below is skipped and
-//! the walk continues beneath it (overlayfs would stop there). A whiteout on a branch whose whiteouts count ends the walk
-//! after that branch, and so does an opaque mark in a collected directory. Where a branch holds both a name and its
-//! whiteout the name is visible and hides what is lower, as in an OCI layer (AUFS calls that an I/O error).
+//! The parent's branch directories are searched from the top down, and the first entry found
+//! determines the type:
+//!
+//! * A non-directory ends the search.
+//! * A directory is merged with lower directories of the same name. A lower entry of another type
+//!   is skipped and the search continues, whereas overlayfs would stop there.
+//! * A whiteout or an opaque marker ends the search after its branch, if that branch honours
+//!   whiteouts.
+//!
+//! If a branch has both a name and its whiteout, the name is visible and hides lower branches, as
+//! in an OCI layer. AUFS reports an I/O error instead.
 
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
@@ -16,23 +22,23 @@ use super::inode::{BranchDir, BranchDirs, Last, Member, Node, ROOT, State};
 use super::merged_listing::{Item, Listing};
 use super::{Union, reserved_names};
 
-/// What a name stands for.
+/// The result of a lookup.
 pub struct Found<B: Branch> {
     pub top: Arc<Member<B>>,
-    /// Its index among the places of the directory looked in.
+    /// The index of the top copy among the parent's places.
     pub depth: usize,
     /// Attributes of the top copy; for a directory the link counts of all copies are added up.
     pub stat: Stat,
     /// A directory's copies, topmost first.
     pub places: Vec<BranchDir<B>>,
-    /// Where the walk was ended by a whiteout or an opaque mark.
+    /// The branch where a whiteout or an opaque marker ended the search.
     pub floor: Option<Arc<Member<B>>>,
 }
 
-/// Where the top copy of a pseudo-link lies.
+/// The location of a pseudo-link's top copy.
 pub(super) type Anchor<B> = Option<(<B as Branch>::Dir, OsString)>;
 
-/// Whether a place hides `name` from everything below it.
+/// Returns true if a branch directory has a whiteout for `name` that is honoured.
 pub(super) fn whited_out<B: Branch>(place: &BranchDir<B>, name: &OsStr) -> Result<bool> {
     if !place.member.honours_whiteouts() {
         return Ok(false);
@@ -57,7 +63,7 @@ pub(super) fn is_opaque<B: Branch>(place: &BranchDir<B>) -> Result<bool> {
     exists_as_file(place, OsStr::new(reserved_names::OPAQUE))
 }
 
-/// Looks `name` up in merged places, from the place `from` on.
+/// Looks up `name` in a directory's places, starting at index `from`.
 pub(super) fn find<B: Branch>(
     places: &[BranchDir<B>],
     from: usize,
@@ -99,7 +105,7 @@ pub(super) fn find<B: Branch>(
     Ok(found)
 }
 
-/// Holds a directory that was just seen; `None` if it is gone again.
+/// Returns a handle for a directory that was just seen, or `None` if it has disappeared.
 fn hold<B: Branch>(place: &BranchDir<B>, name: &OsStr, stat: Stat) -> Result<Option<BranchDir<B>>> {
     match place.member.branch.known_dir(&place.dir, name, stat.key) {
         Ok(dir) => Ok(Some(BranchDir { member: place.member.clone(), dir, key: stat.key })),
@@ -109,41 +115,44 @@ fn hold<B: Branch>(place: &BranchDir<B>, name: &OsStr, stat: Stat) -> Result<Opt
 }
 
 impl<B: Branch> Union<B> {
-    /// The node of a number.
+    /// Returns the node with this inode number.
     ///
     /// # Errors
-    /// `ESTALE` if nobody holds it.
+    /// `ESTALE` if the node is not referenced.
     pub fn node(&self, ino: u64) -> Result<Arc<Node<B>>> {
         self.table.lock().get(ino).ok_or(Errno::ESTALE)
     }
 
-    /// Looks a name up and gives its node, held once more, with its attributes.
+    /// Looks up a name. Returns its node, with one more reference, and its attributes.
     ///
     /// # Errors
-    /// `ENOENT`; `EPERM` for reserved names, `ENAMETOOLONG`; those of the branches.
+    /// `ENOENT`, `EPERM` for a reserved name, `ENAMETOOLONG`, or an error from a branch.
     pub fn lookup(&self, parent: &Arc<Node<B>>, name: &OsStr) -> Result<(Arc<Node<B>>, Stat)> {
-        reserved_names::check(name)?;
+        if !(reserved_names::is_reserved(name) && self.settings().show_whiteouts) {
+            reserved_names::check(name)?;
+        }
         let found = find(&parent.places(), 0, name)?.ok_or(Errno::ENOENT)?;
         self.adopt(parent, name, found)
     }
 
-    /// Looks up a listed name whose place is known: one question to one branch, for anything but a directory. That is right as
-    /// long as nothing was changed since it was listed; otherwise it is looked up as any name. With `told` (direct changes are
-    /// told to [`Union::changed_directly`]) not even that is asked of a file that was seen before, and nothing was changed since.
+    /// Looks up an entry of a listing. If nothing has changed since the listing was built, a
+    /// non-directory needs only one `stat` on its known branch. Otherwise this is a normal lookup.
+    /// If `watched` is true (direct changes are reported to [`Union::changed_directly`]), cached
+    /// attributes can save even that `stat`.
     pub fn lookup_listed(
         &self,
         parent: &Arc<Node<B>>,
         listing: &Listing<B>,
         item: &Item,
-        told: bool,
+        watched: bool,
     ) -> Result<(Arc<Node<B>>, Stat)> {
         let places = parent.places();
-        let moment = self.moment.load(Relaxed);
-        let known = listing.moment == moment && Arc::ptr_eq(&places, &listing.places);
+        let generation = self.generation.load(Relaxed);
+        let known = listing.generation == generation && Arc::ptr_eq(&places, &listing.places);
         let name = listing.name(item);
         let place = places.get(item.place()).filter(|_| known && item.kind() != Some(Kind::Dir));
         let Some(place) = place else { return self.lookup(parent, name) };
-        if told && let Some(seen) = self.seen(parent, name, item, place, moment) {
+        if watched && let Some(seen) = self.seen(parent, name, item, place, generation) {
             return Ok(seen);
         }
         let stat = place.member.branch.stat(At::Name(&place.dir, name))?;
@@ -158,27 +167,27 @@ impl<B: Branch> Union<B> {
             floor: None,
         };
         let (node, shown) = self.adopt(parent, name, found)?;
-        if told && !place.member.writable() && shown.key == stat.key {
-            node.state.write().last = Some(Last::Seen(moment, stat));
+        if watched && !place.member.writable() && shown.key == stat.key {
+            node.state.write().last = Some(Last::Seen(generation, stat));
         }
         Ok((node, shown))
     }
 
-    /// A listed file whose attributes are known, held once more.
+    /// Returns a listed file, with one more reference, if its cached attributes are valid.
     fn seen(
         &self,
         parent: &Node<B>,
         name: &OsStr,
         item: &Item,
         place: &BranchDir<B>,
-        moment: u64,
+        generation: u64,
     ) -> Option<(Arc<Node<B>>, Stat)> {
         let table = self.table.lock();
         let node = table.get(item.ino)?;
         let state = node.state.read();
         let Some(Last::Seen(at, stat)) = state.last else { return None };
         let here = || state.names.iter().any(|(p, n)| p.ino == parent.ino && n == name);
-        let same = at == moment && state.key == stat.key && state.top.id == place.member.id;
+        let same = at == generation && state.key == stat.key && state.top.id == place.member.id;
         if !same || place.member.writable() || !here() {
             return None;
         }
@@ -187,12 +196,13 @@ impl<B: Branch> Union<B> {
         Some((node, stat))
     }
 
-    /// Something was changed past the union, or may have been: what was known of names and attributes may be wrong.
+    /// Invalidates cached names and attributes, because a branch may have been changed directly.
     pub fn changed_directly(&self) {
-        self.moment.fetch_add(1, Relaxed);
+        self.generation.fetch_add(1, Relaxed);
     }
 
-    /// The node for what was found, held once more: the one that is known by any copy's identity, or a new one.
+    /// Returns the node for a lookup result, with one more reference. The node is created unless
+    /// one of the result's keys already has a node.
     pub(super) fn adopt(
         &self,
         parent: &Arc<Node<B>>,
@@ -228,12 +238,12 @@ impl<B: Branch> Union<B> {
         Ok((node, found.stat))
     }
 
-    /// The held node that has a copy of this identity.
+    /// Returns the referenced node that has a copy with this key.
     pub fn node_of(&self, key: Key) -> Option<Arc<Node<B>>> {
         self.table.lock().by_key(key)
     }
 
-    /// Takes back `count` look-ups of a number.
+    /// Drops `count` references to a node.
     pub fn forget(&self, ino: u64, count: u64) {
         let gone = self.table.lock().forget(ino, count);
         drop(gone);
@@ -247,7 +257,7 @@ impl<B: Branch> Union<B> {
         self.table.lock().get(ROOT).expect("a union has a root from its first branch on")
     }
 
-    /// Walks a path from the top; gives the node, held once.
+    /// Resolves a path from the root. Returns its node, with one more reference.
     pub fn walk(&self, path: &str) -> Result<Arc<Node<B>>> {
         let mut at = self.root();
         at.lookups.fetch_add(1, Relaxed);
@@ -260,7 +270,7 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Brings a known node up to date with what a look-up found; gives the identities that it had before.
+/// Updates an existing node with a lookup result. Returns the node's previous keys.
 fn refresh<B: Branch>(
     node: &Node<B>,
     parent: &Arc<Node<B>>,
@@ -275,7 +285,7 @@ fn refresh<B: Branch>(
         let same = state.places.len() == found.places.len()
             && state.places.iter().zip(&found.places).all(|(a, b)| a.key == b.key);
         if same {
-            state.places.iter().for_each(|place| lead(place, parent, name));
+            state.places.iter().for_each(|place| record_location(place, parent, name));
         } else {
             state.places = found.places.clone().into();
         }
@@ -294,14 +304,14 @@ fn refresh<B: Branch>(
     before
 }
 
-/// Tells a held copy of a directory where it was just seen.
-pub(super) fn lead<B: Branch>(place: &BranchDir<B>, parent: &Node<B>, name: &OsStr) {
+/// Records in a directory handle where the directory was just seen.
+pub(super) fn record_location<B: Branch>(place: &BranchDir<B>, parent: &Node<B>, name: &OsStr) {
     if let Some(at) = parent.place_on(&place.member) {
         place.member.branch.moved(&place.dir, &at.dir, name);
     }
 }
 
-/// Where merging stops for everything below a directory.
+/// Returns the branch below which nothing in this directory is visible.
 pub(super) fn floor_of<B: Branch>(parent: &Node<B>) -> Option<Arc<Member<B>>> {
     parent.state.read().floor.clone()
 }

@@ -1,9 +1,9 @@
-//! A merged listing.
+//! The merged listing of a directory.
 //!
-//! Branches are read top-down; a name is given once, from the topmost branch that has it, unless a whiteout on a branch
-//! above hides it. Each entry carries a cookie made from its name alone, and the listing is in the order of the cookies:
-//! so reading can go on at any cookie, however the directory changed meanwhile, and whatever was there all the time is
-//! given exactly once.
+//! The branches are read from the top down. Each name is listed once, from the topmost branch that
+//! has it, unless a whiteout on a higher branch hides it. An entry's cookie is a hash of its name,
+//! and the listing is sorted by cookie. Reading can therefore resume at any cookie after the
+//! directory has changed, and an entry that existed throughout is returned exactly once.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
@@ -17,28 +17,28 @@ use super::reserved_names;
 /// One name of a merged directory.
 #[derive(Debug, Clone, Copy)]
 pub struct Item {
-    /// Where to go on after it; above [`FIRST_COOKIE`].
+    /// The offset at which to resume after this entry. It is greater than [`FIRST_COOKIE`].
     pub cookie: u64,
     /// Its number in the union.
     pub ino: u64,
-    /// Where its name begins in the listing's memory, and its length.
+    /// The offset and length of its name in the listing's buffer.
     start: u32,
     length: u8,
     place: u16,
     what: What,
 }
 
-/// What is under a name.
+/// The type of a raw entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum What {
-    /// Something; `None` where the file system does not say what.
+    /// An ordinary entry. The type is `None` if the file system does not report it.
     Entry(Option<Kind>),
-    /// A whiteout: it hides what is in lower places.
+    /// A whiteout, which hides the name on lower branches.
     Whiteout,
 }
 
 impl Item {
-    /// What it is; `None` where the file system does not say.
+    /// Returns the file type, or `None` if the file system does not report it.
     pub fn kind(&self) -> Option<Kind> {
         if let What::Entry(kind) = self.what { kind } else { None }
     }
@@ -52,13 +52,13 @@ impl Item {
 /// Cookies up to this are `.` and `..`.
 pub const FIRST_COOKIE: u64 = 16;
 
-/// A merged listing in the order of its cookies: what there was at one moment.
+/// A snapshot of a merged directory, sorted by cookie.
 pub struct Listing<B: Branch> {
     pub(super) merged: Merged,
     /// The places that were merged.
     pub(super) places: BranchDirs<B>,
-    /// When that was; see `Union::lookup_listed`.
-    pub(super) moment: u64,
+    /// The union's generation when the listing was built. See `Union::lookup_listed`.
+    pub(super) generation: u64,
 }
 
 impl<B: Branch> Listing<B> {
@@ -76,7 +76,7 @@ impl<B: Branch> Listing<B> {
     }
 }
 
-/// Names that several places have, each once; all of them in one piece of memory.
+/// The merged entries, with all names in one buffer.
 #[derive(Default)]
 pub(super) struct Merged {
     bytes: Vec<u8>,
@@ -84,12 +84,12 @@ pub(super) struct Merged {
 }
 
 impl Merged {
-    /// Whether no name shows.
+    /// Returns true if no name is visible.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
 
-    /// The names that show, with the place that serves each.
+    /// Returns the visible names, each with the index of the place that serves it.
     pub fn names(&self) -> impl Iterator<Item = (usize, &OsStr)> {
         self.items.iter().map(|item| (item.place(), self.name(item)))
     }
@@ -106,13 +106,13 @@ impl Merged {
         self.items.push(Item { cookie, ino, start, length, place, what });
     }
 
-    /// The order of entries with one cookie.
+    /// Returns the sort key for entries that have the same cookie.
     fn rank(&self, item: &Item) -> (&OsStr, u16, bool) {
         (self.name(item), item.place, item.what == What::Whiteout)
     }
 
-    /// Brings the entries into the order of their cookies and leaves of each name what shows: the topmost of its entries
-    /// and whiteouts decides, an entry before a whiteout beside it.
+    /// Sorts the entries by cookie and keeps only the visible ones. For each name, the topmost
+    /// entry or whiteout decides, and an entry wins over a whiteout on the same branch.
     fn settle(&mut self) {
         let mut items = std::mem::take(&mut self.items);
         items.sort_unstable_by_key(|item| item.cookie);
@@ -122,13 +122,21 @@ impl Merged {
             later.cookie == earlier.cookie && self.name(later) == self.name(earlier)
         });
         items.retain(|item| item.what != What::Whiteout);
-        part_clashes(&mut items);
+        separate_collisions(&mut items);
         self.items = items;
     }
 }
 
 /// Merges the entries of several places.
 pub(super) fn merge<B: Branch>(places: &BranchDirs<B>) -> Result<Merged> {
+    merge_with(places, false)
+}
+
+/// Merges the entries of several places. With `show_whiteouts`, reserved names are listed too.
+pub(super) fn merge_with<B: Branch>(
+    places: &BranchDirs<B>,
+    show_whiteouts: bool,
+) -> Result<Merged> {
     let mut merged = Merged::default();
     for (index, place) in places.iter().enumerate() {
         let hiding = place.member.honours_whiteouts();
@@ -137,7 +145,9 @@ pub(super) fn merge<B: Branch>(places: &BranchDirs<B>) -> Result<Merged> {
                 if let (true, Some(hidden)) = (hiding, reserved_names::hidden_by(entry.name)) {
                     merged.push(hidden, index, entry.ino, What::Whiteout);
                 }
-                return;
+                if !show_whiteouts {
+                    return;
+                }
             }
             merged.push(entry.name, index, entry.ino, What::Entry(entry.kind));
         })?;
@@ -146,8 +156,8 @@ pub(super) fn merge<B: Branch>(places: &BranchDirs<B>) -> Result<Merged> {
     Ok(merged)
 }
 
-/// Two names with one hash get neighbouring cookies, in the order of the names.
-fn part_clashes(items: &mut [Item]) {
+/// Gives names whose hashes collide consecutive cookies, in name order.
+fn separate_collisions(items: &mut [Item]) {
     for i in 1..items.len() {
         if items[i].cookie <= items[i - 1].cookie {
             items[i].cookie = items[i - 1].cookie + 1;

@@ -1,24 +1,35 @@
-//! # The union: several directories seen as one, as AUFS does it
+//! # The union mount: several directories presented as one, as in AUFS
 //!
-//! A union is a pile of *branches*. A name is looked up from the topmost branch down; the first branch that has it answers,
-//! and directories of the same name are merged. Only branches marked `rw` are written to. To change a file that lies on a
-//! read-only branch the union first copies it up to a writable branch above; to remove one it leaves a *whiteout* above, a
-//! file `.wh.NAME` that hides the name; a new directory in the place of a removed one is marked *opaque*, so that what the
-//! old one held does not shine through. That is all there is to it; the rest is doing it in an order in which nothing is
-//! ever half visible, even if the mount is killed.
+//! A union is a stack of directories called *branches*. A name is looked up from the topmost branch
+//! down. The first branch that has the name serves it, and directories with the same name are
+//! merged. Only branches marked `rw` are written to:
 //!
-//! Read in this order: [`branch`] (the verbs a directory must have), [`reserved_names`] (what is written on disk), [`options`] and
-//! [`policy`], then [`inode`] (what is remembered), [`lookup`], [`merged_listing`], `target_branch` (where to write), `whiteouts`,
-//! [`copy_up`], and the operations [`create`], [`remove`], [`rename`], [`file`] and [`open`]; [`change_branches`] adds and removes branches of a live
-//! union. The core is generic over [`Branch`]; [`mount`] is the role around it: FUSE, real
-//! directories, watches, the control socket.
+//! * Before a file on a read-only branch is changed, it is *copied up* to a writable branch.
+//! * Removing such a file creates a *whiteout* above it: a file `.wh.NAME` that hides the name.
+//! * A directory that replaces a removed one is marked *opaque*, which hides the old contents.
 //!
-//! **Locks.** Look-ups and reads take none but a node's own for a moment. Everything that changes names holds one lock
-//! ([`Union::change`]), as the kernel already serializes changes within a directory; a remount holds the shape for writing,
-//! so it meets no operation half-way.
+//! Each operation orders its steps so that a partial result is never visible, even if the mount
+//! process is killed.
 //!
-//! Left out, with AUFS: renaming directories that lie on several branches (`dirren`), moving files down (`fhsm`), the
-//! xino file (numbers are computed, see [`inode`]), shared maintenance of pseudo-links between mounts.
+//! Read in this order:
+//!
+//! 1. [`branch`] (the operations on a branch), [`reserved_names`] (the on-disk format), [`options`]
+//!    and [`policy`].
+//! 2. [`inode`] (the in-memory state), [`lookup`] and [`merged_listing`].
+//! 3. `target_branch` (choosing where to write), `whiteouts` and [`copy_up`].
+//! 4. The operations: [`create`], [`remove`], [`rename`], [`mod@file`] and [`open`].
+//! 5. [`change_branches`], which adds and removes branches of a mounted union.
+//!
+//! The core is generic over [`Branch`]. [`mount`] is the process that drives it with FUSE, real
+//! directories, a watcher and a control socket.
+//!
+//! **Locking.** Lookups and reads only lock a node briefly. All operations that change names share
+//! one lock, the *change lock*; the kernel already serializes changes within a directory. A remount
+//! also write-locks the [`Shape`], so it never sees an operation half done.
+//!
+//! These AUFS features are not implemented: renaming directories that span several branches
+//! (`dirren`), moving files down (`fhsm`), the xino file (inode numbers are computed, see
+//! [`inode`]), and sharing pseudo-links between mounts.
 
 mod attributes;
 pub mod branch;
@@ -33,6 +44,7 @@ pub mod merged_listing;
 pub mod mount;
 pub mod open;
 pub mod options;
+mod permission;
 mod plink;
 pub mod policy;
 mod read_dir;
@@ -54,9 +66,9 @@ pub use inode::{Member, Node, ROOT};
 
 use inode::Table;
 use options::Udba;
-use policy::Create;
+use policy::{CopyUp, Create};
 
-/// Who asks for a change: the ids that new objects get, and the mask of their permissions.
+/// The process that requests a change: the owner and umask for new objects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Caller {
     pub uid: u32,
@@ -65,28 +77,41 @@ pub struct Caller {
     pub umask: u32,
 }
 
-/// What the core needs of the world around it.
+/// The services that the core needs from its driver.
 pub trait Host: Send + Sync + 'static {
-    /// Seconds by some steady clock, for free-space answers that are reused.
+    /// Returns monotonic seconds, which are used to expire cached free-space values.
     fn now(&self) -> u64;
-    /// Whether anybody listens to [`Host::tell`].
+    /// Returns true if anyone receives the events passed to [`Host::tell`].
     fn is_watched(&self) -> bool;
-    /// Reports; must not wait.
-    fn tell(&self, happening: UnionEvent);
-    /// Other copies than before are merged into this directory: who watches them should look again which they are.
+    /// Reports an event. It must not block.
+    fn tell(&self, event: UnionEvent);
+    /// Signals that a different set of branch directories is now merged into this directory.
     fn regrouped(&self, _ino: u64) {}
-    /// A file below was opened for writing: [`Union::rest`] should be called now and then until it says that none is left.
+    /// Signals that a branch file was opened for writing. The driver should then call
+    /// [`Union::rest`] periodically until it returns false.
     fn writing(&self) {}
+    /// Signals that a name now refers to a different node as a side effect. It must not block.
+    fn name_changed(&self, _parent: u64, _name: &std::ffi::OsStr) {}
 }
 
 /// The options of a union that are not branches.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Settings {
-    /// Where new names go.
+    /// The policy that chooses the branch for a new name.
     pub create: Create,
-    /// How direct changes are noticed.
+    /// How changes made directly in a branch are detected.
     pub udba: Udba,
     pub read_only: bool,
+    /// The policy that chooses the branch for a copy-up.
+    pub copy_up: CopyUp,
+    /// `sum`: `statfs` adds up all branches instead of reporting the topmost.
+    pub sum: bool,
+    /// `diropq=a`: every new or renamed directory is made opaque.
+    pub always_opaque: bool,
+    /// `noplink`: a copy-up breaks hard links.
+    pub no_plink: bool,
+    /// `shwh`: whiteouts and other reserved names are visible.
+    pub show_whiteouts: bool,
 }
 
 /// The branches and options of a union at one moment.
@@ -96,21 +121,22 @@ pub struct Shape<B: Branch> {
     next_id: u32,
 }
 
-/// What is remembered between changes, behind the one lock that they take.
+/// The state that the change lock protects.
 #[derive(Default)]
 pub struct Changes {
-    /// Counts temporary names.
+    /// The counter for temporary names.
     temporary: u16,
-    /// New files placed so far: what round-robin turns on.
+    /// The number of files created so far, which drives round-robin placement.
     turn: usize,
-    /// Free bytes per branch id, and until when they are believed.
+    /// The cached free bytes of each branch id, and when that value expires.
     free: HashMap<u32, (u64, u64)>,
 }
 
-/// The lock for changes, held. What was known before of names and of where they lie may be wrong from its beginning to its end.
+/// A guard for the change lock. Taking and releasing it each start a new generation, which
+/// invalidates cached listings and attributes.
 struct Changing<'a> {
     changes: MutexGuard<'a, Changes>,
-    moment: &'a AtomicU64,
+    generation: &'a AtomicU64,
 }
 
 impl Deref for Changing<'_> {
@@ -129,7 +155,7 @@ impl DerefMut for Changing<'_> {
 
 impl Drop for Changing<'_> {
     fn drop(&mut self) {
-        self.moment.fetch_add(1, Relaxed);
+        self.generation.fetch_add(1, Relaxed);
     }
 }
 
@@ -139,17 +165,17 @@ pub struct Union<B: Branch> {
     shape: RwLock<Shape<B>>,
     table: Mutex<Table<B>>,
     change: Mutex<Changes>,
-    /// Counts beginnings and ends of changes.
-    moment: AtomicU64,
+    /// Incremented whenever a change starts or ends. Cached data is valid for one generation.
+    generation: AtomicU64,
     host: Box<dyn Host>,
-    /// Pseudo-links: identity of a lower file with several names → where its copy is.
+    /// Pseudo-links, by the key of the hard-linked lower file that was copied up.
     plinks: RwLock<HashMap<Key, plink::Plink<B>>>,
-    /// The nodes whose files were opened last, so that not too many stay open.
+    /// The nodes whose files were opened most recently, for limiting the number of open files.
     recent: Mutex<VecDeque<Weak<Node<B>>>>,
 }
 
 impl<B: Branch> Union<B> {
-    /// A union without branches; `Union::reshape` adds them.
+    /// Creates a union without branches. [`Union::mount`] adds them.
     pub fn new(at: &str, host: Box<dyn Host>) -> Self {
         let shape = Shape { members: Vec::new(), settings: Settings::default(), next_id: 1 };
         Self {
@@ -157,38 +183,38 @@ impl<B: Branch> Union<B> {
             shape: RwLock::new(shape),
             table: Mutex::default(),
             change: Mutex::default(),
-            moment: AtomicU64::new(0),
+            generation: AtomicU64::new(0),
             host,
             plinks: RwLock::default(),
             recent: Mutex::default(),
         }
     }
 
-    /// Takes the lock for changes.
+    /// Takes the change lock.
     fn changing(&self) -> Changing<'_> {
         let changes = self.change.lock();
-        self.moment.fetch_add(1, Relaxed);
-        Changing { changes, moment: &self.moment }
+        self.generation.fetch_add(1, Relaxed);
+        Changing { changes, generation: &self.generation }
     }
 
     pub fn settings(&self) -> Settings {
         self.shape.read().settings.clone()
     }
 
-    /// The branches now, topmost first.
+    /// Returns the current branches, topmost first.
     pub fn members(&self) -> Vec<Arc<Member<B>>> {
         self.shape.read().members.clone()
     }
 
-    /// All nodes that are held.
+    /// Returns all nodes that are currently referenced.
     pub fn nodes(&self) -> Vec<Arc<Node<B>>> {
         self.table.lock().all()
     }
 
-    /// Reports, if anybody listens.
-    fn tell(&self, happening: impl FnOnce() -> UnionEvent) {
+    /// Reports an event if anyone is listening.
+    fn emit(&self, event: impl FnOnce() -> UnionEvent) {
         if self.host.is_watched() {
-            self.host.tell(happening());
+            self.host.tell(event());
         }
     }
 }

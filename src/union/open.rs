@@ -1,10 +1,13 @@
-//! The files below that are open.
+//! The cache of open branch files.
 //!
-//! A file is opened at the first read or write and kept open for the next, since nobody tells us when the last one closes it.
-//! It is opened for reading until something is written: a file that is held open for writing cannot be executed in its
-//! branch. For the same reason one that was written is closed when it rests ([`Union::rest`]). Only [`OPEN_FILES`] stay open;
-//! beyond that the least recently opened is closed. An object that has lost its last name stays open until the last one
-//! who holds it lets go, as nothing else leads to it.
+//! The kernel does not report opens and closes, so a file is opened at its first read or write and
+//! stays open for the next. It is opened read-only until it is written, because a file that is open
+//! for writing cannot be executed from its branch. For the same reason, a written file is closed
+//! once it is idle ([`Union::rest`]).
+//!
+//! At most [`OPEN_FILES`] files stay open, and the least recently opened is closed first. A file
+//! that has lost its last name stays open until the kernel forgets it, because it cannot be
+//! reopened.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -15,11 +18,11 @@ use super::branch::{Branch, Key, Result};
 use super::inode::{Node, Opened};
 use super::lookup::Found;
 
-/// How many files below stay open for objects that still have a name.
+/// The maximum number of open branch files that still have a name.
 pub const OPEN_FILES: usize = 256;
 
 impl<B: Branch> Union<B> {
-    /// The open file below, for reading or for writing too.
+    /// Returns the open branch file. If `write` is true, it is copied up and writable.
     pub fn opened(&self, node: &Arc<Node<B>>, write: bool) -> Result<Arc<B::File>> {
         if write {
             self.make_writable(node, None)?;
@@ -42,7 +45,8 @@ impl<B: Branch> Union<B> {
         Ok(opened.file)
     }
 
-    /// Opens it for reading, if it is not open; where it was just found, unless that is not its top copy (a pseudo-link).
+    /// Opens a file for reading unless it is open already. It uses the location that was just
+    /// found, unless the file is a pseudo-link whose copy is elsewhere.
     pub(super) fn hold_open(
         &self,
         node: &Arc<Node<B>>,
@@ -94,7 +98,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Closes the files that are open for writing and were not written since the last call; whether any is left.
+    /// Closes the writable files that have not been written since the last call. Returns true if
+    /// any are still being written.
     pub fn rest(&self) -> bool {
         let nodes: Vec<_> = self.recent.lock().iter().filter_map(|node| node.upgrade()).collect();
         let mut left = false;
@@ -109,7 +114,7 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Closes the file of an object that still has a name, if it is such a one.
+/// Closes a node's file if the node still has a name and `which` selects the file.
 fn close<B: Branch>(node: &Node<B>, which: impl Fn(&Opened<B>) -> bool) {
     let closed = {
         let mut state = node.state.write();

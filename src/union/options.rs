@@ -1,81 +1,29 @@
-//! The options of `mount -t aufs -o …`: their grammar, and nothing but their grammar.
+//! Parses the options of `mount -t aufs -o …`. [`super::change_branches`] applies them.
 //!
-//! [`parse`] reads a comma-separated list into [`Options`]: what is ours in the order given, the flags that any mount
-//! has, and warnings. Both spellings are read, `br:/a:/b` and `br=/a:/b`. A path ends at the first `=`; commas, colons
-//! and equals signs cannot be part of one and there is no escape. Applying them is [`super::change_branches`]'s work: at mount by
-//! class (flags, branches), at remount strictly from left to right.
+//! [`parse`] splits a comma-separated list into the union's own options, generic mount flags and
+//! warnings. Both `br:/a:/b` and `br=/a:/b` are accepted. A path cannot contain a comma, a colon or
+//! an equals sign, and there is no way to escape them.
 
-use super::policy::Create;
-
-/// What a branch may be used for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Access {
-    /// Read and write; its whiteouts count.
-    Rw,
-    /// Read only; its whiteouts do not count unless `+wh`.
-    Ro,
-    /// Read only for real: it never changes, so it is not watched.
-    Rr,
-}
-
-/// A branch permission with its attributes, as in `ro+wh`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Permission {
-    pub access: Access,
-    /// `+wh`: whiteouts on a read-only branch count.
-    pub wh: bool,
-}
-
-impl Permission {
-    /// A permission without attributes.
-    pub const fn plain(access: Access) -> Self {
-        Self { access, wh: false }
-    }
-
-    /// Whether whiteouts and opaque marks on the branch count.
-    pub fn honours_whiteouts(self) -> bool {
-        self.access == Access::Rw || self.wh
-    }
-
-    /// Packs into one word, so that a live branch's permission can be read without a lock.
-    pub fn pack(self) -> u32 {
-        self.access as u32 | u32::from(self.wh) << 2
-    }
-
-    /// The inverse of [`Permission::pack`].
-    pub fn unpack(word: u32) -> Self {
-        let access = [Access::Rw, Access::Ro, Access::Rr][(word & 3).min(2) as usize];
-        Self { access, wh: word & 4 != 0 }
-    }
-}
-
-impl std::fmt::Display for Permission {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(
-            f,
-            "{}{}",
-            format!("{:?}", self.access).to_lowercase(),
-            if self.wh { "+wh" } else { "" }
-        )
-    }
-}
+pub use super::permission::{Access, CopyOnOpen, Permission};
+use super::policy::{CopyUp, Create};
+use crate::i18n::Message;
 
 /// One `PATH[=PERM[+ATTR]…]`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BranchSpec {
     pub path: String,
-    /// Its permission; `None`: `rw` for the first branch of a union that is not mounted `ro`, else `ro`.
+    /// The default is `rw` for the first branch, unless the mount is `ro`, and `ro` for the others.
     pub permission: Option<Permission>,
 }
 
-/// How direct changes of branches are noticed.
+/// How changes made directly in a branch are detected ("user's direct branch access").
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Udba {
-    /// Not at all: the kernel's caches are trusted.
+    /// They are not detected: the kernel's caches are trusted.
     None,
-    /// Every access looks again: strict, slow.
+    /// Every access revalidates, which is strict but slow.
     Reval,
-    /// The branches are watched and the kernel's caches corrected. The default here.
+    /// The branches are watched and the kernel's caches are invalidated.
     #[default]
     Notify,
 }
@@ -100,16 +48,26 @@ pub enum Opt {
     Udba(Udba),
     /// `ro`, `rw`.
     ReadOnly(bool),
+    /// `cpup=`.
+    CopyUp(CopyUp),
+    /// `sum`, `nosum`.
+    Sum(bool),
+    /// `diropq=a`, `diropq=w`.
+    AlwaysOpaque(bool),
+    /// `plink`, `noplink`.
+    Plink(bool),
+    /// `shwh`, `noshwh`.
+    ShowWhiteouts(bool),
 }
 
-/// What an option list says.
+/// A parsed option list.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Options {
-    /// The union's own, in the order given.
+    /// The union's own options, in the order given.
     pub own: Vec<Opt>,
-    /// Flags of any mount: `nosuid`, `noatime`, `remount`.
+    /// Flags for the kernel or the daemon, such as `nosuid`, `remount` and `passthrough`.
     pub flags: Vec<String>,
-    /// What was accepted in a way that should be said.
+    /// Translated warnings about options that were ignored or changed.
     pub warnings: Vec<String>,
 }
 
@@ -119,42 +77,59 @@ impl Options {
     }
 }
 
-/// Why an option list was refused: one line that says what and what to try.
+/// Why an option list was refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OptionError {
-    #[error(
-        "terrarium has no option \"{0}\"; branches are written dirs=DIR:DIR (see mount.aufs --help)"
-    )]
+    #[error("{}", Message::new("union-unknown-option").with("option", .0))]
     Unknown(String),
-    #[error("\"{0}\": {1}")]
+    /// The option, and the id of the message that says what is wrong with it.
+    #[error("{}", Message::new(.1).with("option", .0))]
     Bad(String, &'static str),
 }
 
+/// Parses an option list. An unknown option is an error.
 pub fn parse(list: &str) -> Result<Options, OptionError> {
+    parse_with(list, false)
+}
+
+/// Parses an option list. If `sloppy` is true (`mount -s`), an unknown option is only a warning.
+pub(crate) fn parse_with(list: &str, sloppy: bool) -> Result<Options, OptionError> {
     let mut options = Options::default();
-    list.split(',')
-        .filter(|word| !word.is_empty())
-        .try_for_each(|word| parse_one(word, &mut options))?;
+    for word in list.split(',').filter(|word| !word.is_empty()) {
+        match parse_one(word, &mut options) {
+            Err(OptionError::Unknown(option)) if sloppy => {
+                let warning = Message::new("union-option-ignored").with("option", option);
+                options.warnings.push(warning.to_string());
+            }
+            other => other?,
+        }
+    }
     Ok(options)
 }
 
-/// Flags of any mount, and what the kernel shows of a FUSE mount (`mount -o remount` repeats it).
+/// The flag that lets the kernel read and write branch files without the daemon.
+pub(crate) const PASSTHROUGH: &str = "passthrough";
+/// The flag that makes writes to a newly created file bypass the page cache.
+pub(crate) const DIRECT_CREATE: &str = "direct_create";
+
+/// Generic mount flags, including those of a FUSE mount, which `mount -o remount` passes back.
 const FLAGS: &str = "\
-    remount nosuid suid nodev dev noexec exec noatime atime nodiratime diratime relatime norelatime strictatime \
-    nostrictatime lazytime nolazytime sync async dirsync silent loud auto noauto user nouser users owner group \
-    _netdev nofail defaults allow_other default_permissions nosymfollow symfollow iversion noiversion mand \
-    nomand";
+    remount nosuid suid nodev dev noexec exec noatime atime nodiratime diratime relatime \
+    norelatime strictatime nostrictatime lazytime nolazytime sync async dirsync silent loud auto \
+    noauto user nouser users owner group _netdev nofail defaults allow_other default_permissions \
+    nosymfollow symfollow iversion noiversion mand nomand";
 const FLAG_KEYS: &str = "\
     user_id group_id max_read blksize rootmode fd x- comment context subtype fsname";
 
-/// Accepted without effect, as in AUFS, because FUSE leaves nothing to do, or because it is so here anyway.
+/// Options that are accepted silently, because they are obsolete in AUFS, do not apply to FUSE, or
+/// describe what this mount always does.
 const IGNORED: &str = "\
-    noxino trunc_xino notrunc_xino trunc_xib notrunc_xib clean_plink plink dirperm1 nodlgt acl verbose v \
-    noverbose quiet q warn_perm nowarn_perm nodio dio nodirren nosum wsum noshwh diropq=w cpup=tdp";
+    noxino trunc_xino notrunc_xino trunc_xib notrunc_xib clean_plink dirperm1 nodlgt acl verbose \
+    v noverbose quiet q warn_perm nowarn_perm nodio dio nodirren nopoll";
 const IGNORED_KEYS: &str = "\
     xino trunc_xino trunc_xino_path itrunc_xino si debug delete imap dirwh rdcache rdblk rdhash";
 
-/// Whether a word stands in a list of words.
+/// Returns true if a space-separated list contains the word.
 fn among(list: &str, word: &str) -> bool {
     list.split(' ').any(|one| one == word)
 }
@@ -173,6 +148,14 @@ fn parse_one(word: &str, options: &mut Options) -> Result<(), OptionError> {
         ("mod", Some(v)) => modify(word, v, &mut options.warnings)?,
         ("create" | "create_policy", Some(v)) => Opt::Create(create(word, v)?),
         ("udba", Some(v)) => Opt::Udba(udba(word, v)?),
+        ("cpup" | "copyup" | "copyup_policy", Some(v)) => Opt::CopyUp(copy_up(word, v)?),
+        ("diropq", Some("a" | "always")) => Opt::AlwaysOpaque(true),
+        ("diropq", Some("w" | "whiteouted")) => Opt::AlwaysOpaque(false),
+        ("sum" | "nosum" | "wsum", None) => Opt::Sum(key == "sum"),
+        ("plink" | "noplink", None) => Opt::Plink(key == "plink"),
+        ("shwh" | "noshwh", None) => Opt::ShowWhiteouts(key == "shwh"),
+        ("droplvl", level) => return drop_level(word, level.unwrap_or(""), options),
+        ("ephemeral", None) => return drop_level(word, "3", options),
         ("ro", None) => Opt::ReadOnly(true),
         ("rw", None) => Opt::ReadOnly(false),
         _ => return other(word, key, value, options),
@@ -181,7 +164,7 @@ fn parse_one(word: &str, options: &mut Options) -> Result<(), OptionError> {
     Ok(())
 }
 
-/// Options that are not the union's own, or not had.
+/// Handles generic flags, ignored options and errors.
 fn other(
     word: &str,
     key: &str,
@@ -189,15 +172,18 @@ fn other(
     options: &mut Options,
 ) -> Result<(), OptionError> {
     match (key, value) {
-        (_, None) if among(FLAGS, key) => options.flags.push(key.to_owned()),
+        (_, None) if among(FLAGS, key) || [PASSTHROUGH, DIRECT_CREATE].contains(&key) => {
+            options.flags.push(key.to_owned());
+        }
+        ("nodirperm1", None) => options.warnings.push(Message::new("union-nodirperm1").to_string()),
+        ("diropq", _) => return Err(OptionError::Bad(word.to_owned(), "union-bad-diropq")),
         _ if among(IGNORED, word) => {}
         ("br" | "dirs" | "add" | "ins" | "append" | "prepend" | "del" | "mod", _) => {
-            return Err(OptionError::Bad(
-                word.to_owned(),
-                "needs a directory, as in append:/dir=ro",
-            ));
+            return Err(OptionError::Bad(word.to_owned(), "union-needs-directory"));
         }
-        ("create" | "udba", _) => return Err(OptionError::Bad(word.to_owned(), "needs a value")),
+        ("create" | "cpup" | "udba", _) => {
+            return Err(OptionError::Bad(word.to_owned(), "union-needs-value"));
+        }
         (_, Some(_)) if among(IGNORED_KEYS, key) => {}
         _ if FLAG_KEYS.split(' ').any(|k| key == k || (k.ends_with('-') && key.starts_with(k))) => {
             options.flags.push(word.to_owned())
@@ -214,38 +200,28 @@ fn branch_list(list: &str, warnings: &mut Vec<String>) -> Vec<BranchSpec> {
 
 fn branch(item: &str, warnings: &mut Vec<String>) -> BranchSpec {
     let (path, permission) = match item.split_once('=') {
-        Some((path, words)) => (path, Some(permission(words, warnings))),
+        Some((path, words)) => (path, Some(Permission::parse(words, warnings))),
         None => (item, None),
     };
     BranchSpec { path: path.to_owned(), permission }
 }
 
-/// Reads `PERM[+ATTR]…`. An unknown permission is `ro`; an unknown attribute is dropped.
-fn permission(words: &str, warnings: &mut Vec<String>) -> Permission {
-    let mut words = words.split('+');
-    let mut permission = Permission::plain(match words.next().unwrap_or("") {
-        "rw" => Access::Rw,
-        "ro" | "" => Access::Ro,
-        "rr" => Access::Rr,
-        other => {
-            warnings.push(format!("unknown branch permission \"{other}\": ro is taken"));
-            Access::Ro
-        }
-    });
-    for word in words {
-        match word {
-            "wh" if permission.access != Access::Rw => permission.wh = true,
-            "wh" => {
-                warnings.push("branch attribute +wh means nothing on rw and is dropped".to_owned())
-            }
-            _ => warnings.push(format!("terrarium has no branch attribute +{word}: it is dropped")),
-        }
+/// Expands `droplvl=N`, which trades features for speed. A negative level restores the defaults.
+fn drop_level(word: &str, level: &str, options: &mut Options) -> Result<(), OptionError> {
+    let level = level.parse::<i32>().ok().filter(|level| (1..=3).contains(&level.unsigned_abs()));
+    let level = level.ok_or_else(|| OptionError::Bad(word.to_owned(), "union-bad-droplvl"))?;
+    if level > 0 {
+        options.flags.push("noatime".to_owned());
+    } else {
+        options.flags.retain(|flag| flag != "noatime");
     }
-    permission
+    options.own.push(Opt::Udba(if level > 0 { Udba::None } else { Udba::default() }));
+    options.own.extend((level.abs() == 3).then_some(Opt::Plink(level < 0)));
+    Ok(())
 }
 
 fn add(word: &str, value: &str, warnings: &mut Vec<String>) -> Result<Opt, OptionError> {
-    let bad = || OptionError::Bad(word.to_owned(), "is written add:INDEX:DIR[=PERM]");
+    let bad = || OptionError::Bad(word.to_owned(), "union-bad-add");
     let (index, item) = value.split_once(':').ok_or_else(bad)?;
     if item.is_empty() {
         return Err(bad());
@@ -254,9 +230,9 @@ fn add(word: &str, value: &str, warnings: &mut Vec<String>) -> Result<Opt, Optio
 }
 
 fn modify(word: &str, value: &str, warnings: &mut Vec<String>) -> Result<Opt, OptionError> {
-    let bad = OptionError::Bad(word.to_owned(), "is written mod:DIR=PERM");
+    let bad = OptionError::Bad(word.to_owned(), "union-bad-mod");
     let (path, words) = value.split_once('=').ok_or(bad)?;
-    Ok(Opt::Mod(path.to_owned(), permission(words, warnings)))
+    Ok(Opt::Mod(path.to_owned(), Permission::parse(words, warnings)))
 }
 
 fn udba(word: &str, value: &str) -> Result<Udba, OptionError> {
@@ -264,29 +240,52 @@ fn udba(word: &str, value: &str) -> Result<Udba, OptionError> {
         "none" => Ok(Udba::None),
         "reval" => Ok(Udba::Reval),
         "notify" | "fsnotify" => Ok(Udba::Notify),
-        _ => Err(OptionError::Bad(word.to_owned(), "is none, reval or notify")),
+        _ => Err(OptionError::Bad(word.to_owned(), "union-bad-udba")),
     }
 }
 
-/// Seconds for which free space is remembered when nothing is said.
+fn copy_up(word: &str, value: &str) -> Result<CopyUp, OptionError> {
+    match value {
+        "tdp" | "top-down-parent" => Ok(CopyUp::TopDownParent),
+        "bup" | "bottom-up-parent" => Ok(CopyUp::BottomUpParent),
+        "bu" | "bottom-up" => Ok(CopyUp::BottomUp),
+        _ => Err(OptionError::Bad(word.to_owned(), "union-bad-cpup")),
+    }
+}
+
+/// The default and the maximum time for which free space is cached, in seconds.
 const MFS_SECS: u64 = 30;
-/// The most that may be said.
 const MFS_SECS_MAX: u64 = 3600;
 
+/// Parses `POLICY[:LOW][:SECONDS]`.
 fn create(word: &str, value: &str) -> Result<Create, OptionError> {
-    let (name, seconds) =
-        value.split_once(':').map_or((value, None), |(name, seconds)| (name, Some(seconds)));
-    match (name, seconds) {
-        ("tdp" | "top-down-parent", None) => Ok(Create::TopDownParent),
-        ("rr" | "round-robin", None) => Ok(Create::RoundRobin),
-        ("mfs" | "most-free-space", None) => Ok(Create::MostFree { secs: MFS_SECS }),
-        ("mfs" | "most-free-space", Some(seconds)) => {
-            let secs = seconds.parse().ok().filter(|secs| *secs <= MFS_SECS_MAX);
-            let secs =
-                secs.ok_or_else(|| OptionError::Bad(word.to_owned(), "seconds are 0 to 3600"))?;
-            Ok(Create::MostFree { secs })
+    let bad = |id| OptionError::Bad(word.to_owned(), id);
+    let seconds = |rest: &[&str]| match rest {
+        [] => Ok(MFS_SECS),
+        [text] => {
+            text.parse().ok().filter(|secs| *secs <= MFS_SECS_MAX).ok_or(bad("union-bad-seconds"))
         }
-        _ => Err(OptionError::Bad(word.to_owned(), "is tdp, rr or mfs")),
+        _ => Err(bad("union-bad-create")),
+    };
+    let threshold = |rest: &[&str]| {
+        let low = rest.first().and_then(|low| low.parse::<u64>().ok());
+        Ok((low.ok_or(bad("union-bad-threshold"))?, seconds(&rest[1..])?))
+    };
+    match &value.split(':').collect::<Vec<_>>()[..] {
+        ["tdp" | "top-down-parent"] => Ok(Create::TopDownParent),
+        ["rr" | "round-robin"] => Ok(Create::RoundRobin),
+        ["mfs" | "most-free-space", rest @ ..] => Ok(Create::MostFree { secs: seconds(rest)? }),
+        ["pmfs", rest @ ..] => Ok(Create::ParentMostFree { secs: seconds(rest)? }),
+        ["tdmfs" | "top-down-mfs", rest @ ..] => {
+            threshold(rest).map(|(low, secs)| Create::TopDownMostFree { low, secs })
+        }
+        ["mfsrr" | "most-free-space-round-robin", rest @ ..] => {
+            threshold(rest).map(|(low, secs)| Create::MostFreeRoundRobin { low, secs })
+        }
+        ["pmfsrr", rest @ ..] => {
+            threshold(rest).map(|(low, secs)| Create::ParentMostFreeRoundRobin { low, secs })
+        }
+        _ => Err(bad("union-bad-create")),
     }
 }
 

@@ -1,7 +1,8 @@
-//! Pseudo-links: hard links that outlive a copy-up.
+//! Pseudo-links, which preserve hard links across a copy-up.
 //!
-//! While the union is mounted, a file with several names of which one was copied up is one file under all of them. That knowledge
-//! is lost at the unmount; so before it every other name is made a real hard link of the copy, as AUFS's `auplink flush` does.
+//! When one name of a hard-linked file is copied up, all its names refer to the copy while the
+//! union is mounted. This mapping exists only in memory, so before unmounting, the other names are
+//! turned into real hard links to the copy, as AUFS's `auplink flush` does.
 
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
@@ -11,20 +12,20 @@ use super::branch::{At, Branch, Key, Kind, Stat};
 use super::inode::{Member, Node};
 use super::lookup::{self, Anchor, Found};
 
-/// A file with several names of which one was copied up: the copy has a name in `.wh..wh.plnk` too, and the other names,
-/// which still stand for the old file below, are led there.
+/// The copy of a hard-linked file. It has an extra name in `.wh..wh.plnk`, and lookups of the names
+/// that still refer to the old file are redirected to it.
 pub(super) struct Plink<B: Branch> {
     pub member: Arc<Member<B>>,
-    /// `.wh..wh.plnk` on it.
+    /// The `.wh..wh.plnk` directory of that branch.
     pub dir: B::Dir,
     pub name: OsString,
     pub copy: Key,
-    /// Names that still stand for the old file.
+    /// The number of names that still refer to the old file.
     pub others: u32,
 }
 
 impl<B: Branch> Union<B> {
-    /// Leads a found lower file that has a pseudo-link to its copy; and on, if that was copied up again.
+    /// Redirects a lookup result to its pseudo-link copy, repeatedly if that was copied up too.
     pub(super) fn through_plink(&self, mut found: Found<B>) -> (Found<B>, Anchor<B>) {
         let plinks = self.plinks.read();
         let mut anchor = None;
@@ -53,7 +54,7 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// One of the other names of a pseudo-linked file is gone, or has become a real name.
+    /// Records that one of the old file's names was removed or became a real link.
     pub(super) fn settle_plink(&self, old: Key) {
         let mut plinks = self.plinks.write();
         let Some(plink) = plinks.get_mut(&old) else { return };
@@ -64,7 +65,7 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Walks the union and links every name that still stands for a copied-up file; forgets the pseudo-links.
+    /// Walks the union, turns every pseudo-link into real links, and forgets the pseudo-links.
     pub fn flush_plinks(&self) {
         if self.plinks.read().is_empty() {
             return;
@@ -93,7 +94,7 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Links one name to the copy if it stands for a file that has one.
+    /// Links a name to the copy if the name refers to a pseudo-linked file.
     fn flush_name(&self, dir: &Arc<Node<B>>, name: &OsStr) {
         let Ok(Some(found)) = lookup::find(&dir.places(), 0, name) else { return };
         let old = found.stat.key;
@@ -108,7 +109,7 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// The names of the copy without the one among the pseudo-links, and the names that are led to it.
+/// Returns the copy's real names, excluding the one in `.wh..wh.plnk`, plus the redirected names.
 fn shown_links<B: Branch>(stat: &Stat, plink: &Plink<B>) -> u32 {
     stat.nlink.saturating_sub(1) + plink.others
 }

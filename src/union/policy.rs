@@ -1,31 +1,31 @@
-//! Which writable branch takes a new name or a copy-up: the `create=` policies and the rule for copy-ups, as pure choices.
+//! The policies that choose a writable branch for a new name (`create=`) or a copy-up (`cpup=`).
 //!
-//! A policy sees one [`Candidate`] per branch, topmost first, and answers with an index. One rule stands above all of
-//! them: where a whiteout of the name, or an opaque directory above it, hides what is lower than some branch, nothing
-//! may be placed lower than that branch, or it would be born hidden ([`Question::limit`]).
+//! A policy is a pure function from one [`Candidate`] per branch, topmost first, to an index. One
+//! rule overrides every create policy. If a whiteout or an opaque ancestor hides the name below
+//! some branch, the name must not be created lower than that branch ([`Question::limit`]).
 
-/// What a policy knows of one branch.
+/// The facts about one branch that a policy uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Candidate {
-    /// Whether it takes writes now.
+    /// Whether the branch is writable.
     pub writable: bool,
     /// Whether the parent directory exists on it and is merged.
     pub has_parent: bool,
-    /// Free bytes; only filled in for policies that ask ([`Create::asks_space`]).
+    /// Free bytes. It is set only for policies that need it ([`Create::asks_space`]).
     pub free: u64,
 }
 
-/// The situation in which a branch is to be chosen.
+/// The input of a create policy.
 #[derive(Debug, Clone, Copy)]
 pub struct Question<'a> {
     pub branches: &'a [Candidate],
-    /// The lowest index that would not be hidden; `None` if every branch would be visible.
+    /// The index of the lowest branch on which the name would be visible, or `None` for no limit.
     pub limit: Option<usize>,
-    /// How many new names the union has placed so far: what round-robin turns on.
+    /// The number of files created so far, which drives round-robin placement.
     pub turn: usize,
 }
 
-/// Policies for new names (`create=`).
+/// Policies for new names (`create=`). Free space is cached for `secs` seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Create {
     /// `tdp`: the topmost branch that has the parent, or the nearest writable one above it.
@@ -34,35 +34,84 @@ pub enum Create {
     /// `rr`: each new file on the next writable branch in turn.
     RoundRobin,
     /// `mfs`: the writable branch with the most free bytes.
-    MostFree {
-        /// How long an answer about free space is reused, in seconds.
-        secs: u64,
-    },
+    MostFree { secs: u64 },
+    /// `tdmfs`: the topmost writable branch with more than `low` free bytes, otherwise as `mfs`.
+    TopDownMostFree { low: u64, secs: u64 },
+    /// `mfsrr`: as `mfs`, but round-robin if that branch has less than `low` free bytes.
+    MostFreeRoundRobin { low: u64, secs: u64 },
+    /// `pmfs`: the branch with the most free bytes among those that have the parent.
+    ParentMostFree { secs: u64 },
+    /// `pmfsrr`: as `pmfs`, but as `mfsrr` if that branch has less than `low` free bytes.
+    ParentMostFreeRoundRobin { low: u64, secs: u64 },
+}
+
+/// Policies for copy-up (`cpup=`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum CopyUp {
+    /// `tdp`: the highest writable branch that has the parent, otherwise the nearest writable one.
+    #[default]
+    TopDownParent,
+    /// `bup`: the nearest writable branch that has the parent, otherwise the nearest writable one
+    /// above the parent's top copy.
+    BottomUpParent,
+    /// `bu`: the nearest writable branch.
+    BottomUp,
 }
 
 impl Create {
-    /// Whether the policy needs [`Candidate::free`], and for how many seconds an answer is good.
+    /// Returns the seconds for which [`Candidate::free`] may be cached, if the policy needs it.
     pub fn asks_space(self) -> Option<u64> {
-        if let Create::MostFree { secs } = self { Some(secs) } else { None }
+        match self {
+            Create::TopDownParent | Create::RoundRobin => None,
+            Create::TopDownMostFree { secs, .. }
+            | Create::MostFree { secs }
+            | Create::MostFreeRoundRobin { secs, .. }
+            | Create::ParentMostFree { secs }
+            | Create::ParentMostFreeRoundRobin { secs, .. } => Some(secs),
+        }
     }
 
-    /// The index of the branch that takes a new name; `None`: no branch may (`EROFS`).
+    /// Returns the index of the branch for a new name, or `None` if there is none (`EROFS`).
     pub fn choose(self, q: &Question<'_>) -> Option<usize> {
         let chosen = match self {
             Create::TopDownParent => top_down_parent(q),
+            Create::TopDownMostFree { low, .. } => {
+                let floor = q.branches.iter().rposition(|b| b.has_parent)?;
+                writable(q)
+                    .find(|&i| i <= floor && q.branches[i].free > low)
+                    .or_else(|| most_free(q))
+            }
             Create::RoundRobin => round_robin(q),
-            // Of equals the lower branch.
-            Create::MostFree { .. } => writable(q).max_by_key(|&i| q.branches[i].free),
+            Create::MostFree { .. } => most_free(q),
+            Create::MostFreeRoundRobin { low, .. } => most_free_or_turn(q, low),
+            Create::ParentMostFree { .. } => parent_most_free(q),
+            Create::ParentMostFreeRoundRobin { low, .. } => parent_most_free(q)
+                .filter(|&i| q.branches[i].free >= low)
+                .or_else(|| most_free_or_turn(q, low)),
         }?;
         not_hidden(q, chosen)
     }
 }
 
-/// The branch to which an object on branch `source` is copied up (`cpup=tdp`): the highest writable one above that has the
-/// parent, else the nearest writable one.
+impl CopyUp {
+    /// Returns the index of the branch above `source` to which an object is copied up.
+    pub fn choose(self, branches: &[Candidate], source: usize) -> Option<usize> {
+        let above = || (0..source).filter(|&i| branches[i].writable);
+        let nearest = || above().next_back();
+        match self {
+            CopyUp::TopDownParent => above().find(|&i| branches[i].has_parent).or_else(nearest),
+            CopyUp::BottomUp => nearest(),
+            CopyUp::BottomUpParent => above().rfind(|&i| branches[i].has_parent).or_else(|| {
+                let top = branches.iter().position(|b| b.has_parent)?;
+                above().rfind(|&i| i < top)
+            }),
+        }
+    }
+}
+
+/// Chooses the branch for a copy-up with the default policy, `cpup=tdp`.
 pub fn copy_up(branches: &[Candidate], source: usize) -> Option<usize> {
-    let above = || (0..source).filter(|&i| branches[i].writable);
-    above().find(|&i| branches[i].has_parent).or_else(|| above().next_back())
+    CopyUp::TopDownParent.choose(branches, source)
 }
 
 fn writable<'a>(q: &Question<'a>) -> impl DoubleEndedIterator<Item = usize> + use<'a> {
@@ -80,7 +129,23 @@ fn round_robin(q: &Question<'_>) -> Option<usize> {
     (!all.is_empty()).then(|| all[q.turn % all.len()])
 }
 
-/// Moves a choice that would be hidden up to the limit, or to the nearest writable branch above it.
+/// Returns the branch with the most free bytes. The lower branch wins a tie.
+fn most_free(q: &Question<'_>) -> Option<usize> {
+    writable(q).max_by_key(|&i| q.branches[i].free)
+}
+
+fn most_free_or_turn(q: &Question<'_>, low: u64) -> Option<usize> {
+    most_free(q).filter(|&i| q.branches[i].free >= low).or_else(|| round_robin(q))
+}
+
+/// Returns the branch with the most free bytes among those that have the parent. The upper branch
+/// wins a tie. If no writable branch has the parent, this is the same as `tdp`.
+fn parent_most_free(q: &Question<'_>) -> Option<usize> {
+    let having = writable(q).filter(|&i| q.branches[i].has_parent);
+    having.rev().max_by_key(|&i| q.branches[i].free).or_else(|| top_down_parent(q))
+}
+
+/// Moves a choice that would be hidden up to the nearest writable branch at or above the limit.
 fn not_hidden(q: &Question<'_>, chosen: usize) -> Option<usize> {
     match q.limit {
         Some(limit) if chosen > limit => writable(q).rfind(|&i| i <= limit),
@@ -92,7 +157,8 @@ fn not_hidden(q: &Question<'_>, chosen: usize) -> Option<usize> {
 mod tests {
     use super::*;
 
-    /// `w` writable, `r` read-only; capital letters have the parent; digits after it are the free bytes.
+    /// Parses a list of branches: `w` is writable and `r` is read-only. A capital letter means that
+    /// the branch has the parent, and the digits are its free bytes.
     fn branches(text: &str) -> Vec<Candidate> {
         let one = |word: &str| {
             let kind = word.chars().next().unwrap();
@@ -135,12 +201,28 @@ mod tests {
     }
 
     #[test]
-    fn most_free_prefers_the_lower_of_equals() {
+    fn mfs_breaks_a_tie_downwards_and_pmfs_upwards() {
         assert_eq!(create(Create::MostFree { secs: 30 }, "W5 W9 W9 R99", None, 0), Some(2));
+        assert_eq!(create(Create::ParentMostFree { secs: 30 }, "w99 W9 W9", None, 0), Some(1));
     }
 
     #[test]
-    fn nothing_is_born_hidden() {
+    fn thresholds_fall_back() {
+        let tdmfs = Create::TopDownMostFree { low: 5, secs: 30 };
+        assert_eq!(create(tdmfs, "W5 W6 W9", None, 0), Some(1));
+        assert_eq!(create(tdmfs, "W1 W2 W3", None, 0), Some(2), "no branch has enough: most free");
+        let rr = Create::MostFreeRoundRobin { low: 5, secs: 30 };
+        assert_eq!(create(rr, "W1 W2", None, 0), Some(0), "no branch has enough: in turn");
+        let pmfsrr = Create::ParentMostFreeRoundRobin { low: 5, secs: 30 };
+        assert_eq!(
+            create(pmfsrr, "w9 W2", None, 0),
+            Some(0),
+            "the one with the parent is too full"
+        );
+    }
+
+    #[test]
+    fn a_new_name_is_never_hidden() {
         assert_eq!(create(Create::MostFree { secs: 30 }, "W1 W2 W9", Some(1), 0), Some(1));
         assert_eq!(
             create(Create::MostFree { secs: 30 }, "W1 R2 W9", Some(1), 0),
@@ -156,5 +238,7 @@ mod tests {
         assert_eq!(up("W W R", 2), Some(0));
         assert_eq!(up("w w R", 2), Some(1), "no parent above: the nearest");
         assert_eq!(up("R W", 0), None);
+        assert_eq!(CopyUp::BottomUpParent.choose(&branches("W W w R"), 3), Some(1));
+        assert_eq!(CopyUp::BottomUp.choose(&branches("W W w R"), 3), Some(2));
     }
 }

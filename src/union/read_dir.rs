@@ -1,4 +1,4 @@
-//! Reading a merged directory: a listing is made once and read on from any cookie.
+//! Reading a merged directory. The listing is built once, and reading can resume at any cookie.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -6,14 +6,20 @@ use std::sync::atomic::Ordering::Relaxed;
 use super::Union;
 use super::branch::{Branch, Key, Result};
 use super::inode::{BranchDirs, Node};
-use super::merged_listing::{Listing, merge};
+use super::merged_listing::{Listing, merge, merge_with};
 
 impl<B: Branch> Union<B> {
-    /// The listing of a directory from `cookie` on: a new one at the start, else the one that was begun. With `told` (direct
-    /// changes are told to [`Union::changed_directly`]) the last one is as good as new if nothing was changed since.
-    pub fn listing(&self, node: &Arc<Node<B>>, cookie: u64, told: bool) -> Result<Arc<Listing<B>>> {
+    /// Returns a directory's listing: a new one for cookie 0, and otherwise the one in progress. If
+    /// `watched` is true (direct changes are reported to [`Union::changed_directly`]), the previous
+    /// listing is reused as long as nothing has changed.
+    pub fn listing(
+        &self,
+        node: &Arc<Node<B>>,
+        cookie: u64,
+        watched: bool,
+    ) -> Result<Arc<Listing<B>>> {
         let last = node.listing.lock().clone();
-        if let Some(listing) = last.filter(|l| cookie != 0 || (told && self.holds(l, node))) {
+        if let Some(listing) = last.filter(|l| cookie != 0 || (watched && self.holds(l, node))) {
             return Ok(listing);
         }
         let listing = Arc::new(self.merged(node)?);
@@ -21,24 +27,25 @@ impl<B: Branch> Union<B> {
         Ok(listing)
     }
 
-    /// Whether nothing can have changed since a listing was made.
+    /// Returns true if nothing can have changed since the listing was built.
     pub(super) fn holds(&self, listing: &Listing<B>, node: &Node<B>) -> bool {
-        listing.moment == self.moment.load(Relaxed) && Arc::ptr_eq(&node.places(), &listing.places)
+        listing.generation == self.generation.load(Relaxed)
+            && Arc::ptr_eq(&node.places(), &listing.places)
     }
 
     fn merged(&self, node: &Arc<Node<B>>) -> Result<Listing<B>> {
-        let moment = self.moment.load(Relaxed);
+        let generation = self.generation.load(Relaxed);
         let places = node.places();
-        let mut merged = merge(&places)?;
+        let mut merged = merge_with(&places, self.settings().show_whiteouts)?;
         let mut table = self.table.lock();
         for item in &mut merged.items {
             item.ino = table.number(Key { dev: places[item.place()].key.dev, ino: item.ino });
         }
         drop(table);
-        Ok(Listing { merged, places, moment })
+        Ok(Listing { merged, places, generation })
     }
 
-    /// Whether a directory shows no name.
+    /// Returns true if a merged directory has no visible entries.
     pub(super) fn is_empty_dir(&self, places: &BranchDirs<B>) -> Result<bool> {
         Ok(merge(places)?.is_empty())
     }

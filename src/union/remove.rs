@@ -1,7 +1,8 @@
-//! Removing names: on a writable branch really, on a read-only one by hiding.
+//! Removing names. A name is deleted from a writable branch, and hidden on a read-only one.
 //!
-//! A whiteout is made only where something below would show, and it is made first: whoever is killed in between leaves the
-//! name either whole or gone, never the older one below in its place.
+//! A whiteout is created only if a lower entry would otherwise become visible, and it is created
+//! before the deletion. After a kill, the name is either intact or gone, and the lower entry never
+//! appears in its place.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -16,7 +17,7 @@ use super::target_branch::clear;
 use super::{Changes, Union, UnionEvent, reserved_names};
 
 impl<B: Branch> Union<B> {
-    /// Removes a name that is not a directory's.
+    /// Removes a name that is not a directory.
     pub fn unlink(&self, parent: &Arc<Node<B>>, name: &OsStr) -> Result<()> {
         let mut changes = self.changing();
         let found = self.found(parent, name)?;
@@ -25,22 +26,22 @@ impl<B: Branch> Union<B> {
         }
         let node = self.known(&found.stat);
         self.hold_last(node.as_ref(), &found, parent, name);
-        let removed = self.take_away(&mut changes, parent, name, &found, |at| {
+        let removed = self.delete_or_hide(&mut changes, parent, name, &found, |at| {
             at.member.branch.unlink(&at.dir, name)
         })?;
         self.settle_plink(found.stat.key);
-        self.nameless_now(
+        self.drop_name(
             node.as_ref(),
             parent,
             name,
             removed && found.stat.nlink <= 1,
             found.stat.key,
         );
-        self.tell_removed(parent, name, removed.then(|| found.top.index()));
+        self.emit_removed(parent, name, removed.then(|| found.top.index()));
         Ok(())
     }
 
-    /// Removes a directory that shows no name.
+    /// Removes a directory that has no visible entries.
     pub fn rmdir(&self, parent: &Arc<Node<B>>, name: &OsStr) -> Result<()> {
         let mut changes = self.changing();
         let found = self.found(parent, name)?;
@@ -53,17 +54,17 @@ impl<B: Branch> Union<B> {
         let node = self.known(&found.stat);
         keep_dir(node.as_deref());
         let mut numbers = changes.temporary;
-        let removed = self.take_away(&mut changes, parent, name, &found, |at| {
+        let removed = self.delete_or_hide(&mut changes, parent, name, &found, |at| {
             numbers = numbers.wrapping_add(1);
             remove_dir(at, name, numbers)
         })?;
         changes.temporary = numbers;
-        self.nameless_now(node.as_ref(), parent, name, removed, found.stat.key);
-        self.tell_removed(parent, name, removed.then(|| found.top.index()));
+        self.drop_name(node.as_ref(), parent, name, removed, found.stat.key);
+        self.emit_removed(parent, name, removed.then(|| found.top.index()));
         Ok(())
     }
 
-    /// What a name stands for now, on the branches themselves.
+    /// Looks up a name that is about to be changed, bypassing all caches.
     pub(super) fn found(&self, parent: &Arc<Node<B>>, name: &OsStr) -> Result<Found<B>> {
         reserved_names::check(name)?;
         alive(parent)?;
@@ -73,13 +74,13 @@ impl<B: Branch> Union<B> {
         find(&parent.places(), 0, name)?.ok_or(Errno::ENOENT)
     }
 
-    /// The node that is held of what was found, if one is.
+    /// Returns the existing node for a lookup result, if there is one.
     pub(super) fn known(&self, stat: &Stat) -> Option<Arc<Node<B>>> {
         self.table.lock().by_key(stat.key).filter(|n| n.kind == stat.kind)
     }
 
-    /// Hides or removes a found name; whether it was really removed.
-    fn take_away(
+    /// Deletes or hides a name. Returns true if it was deleted from its branch.
+    fn delete_or_hide(
         &self,
         changes: &mut Changes,
         parent: &Arc<Node<B>>,
@@ -97,7 +98,7 @@ impl<B: Branch> Union<B> {
         }
         let places = parent.places();
         let at = &places[found.depth];
-        let below = shines_through(&places, found.depth, name)?;
+        let below = lower_entry_exists(&places, found.depth, name)?;
         if below {
             self.make_whiteout(at, name, path)?;
         }
@@ -115,7 +116,7 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Keeps an object usable that is about to lose a name: its file is opened, or its attributes are kept.
+    /// Keeps an object usable after it loses its last name, by opening it or saving its attributes.
     pub(super) fn hold_last(
         &self,
         node: Option<&Arc<Node<B>>>,
@@ -138,8 +139,8 @@ impl<B: Branch> Union<B> {
         node.state.write().last = Some(Last::Ghost(Stat { nlink: 0, ..found.stat }));
     }
 
-    /// Forgets a name of a node; `gone`: what the key stood for does not exist below any more.
-    pub(super) fn nameless_now(
+    /// Removes a name from a node. `gone` means that the object was deleted from its branch.
+    pub(super) fn drop_name(
         &self,
         node: Option<&Arc<Node<B>>>,
         parent: &Node<B>,
@@ -169,8 +170,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    fn tell_removed(&self, parent: &Node<B>, name: &OsStr, branch: Option<usize>) {
-        self.tell(|| UnionEvent::Removed {
+    fn emit_removed(&self, parent: &Node<B>, name: &OsStr, branch: Option<usize>) {
+        self.emit(|| UnionEvent::Removed {
             at: self.at.clone(),
             path: parent.path_of(name),
             branch,
@@ -178,7 +179,7 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// The copies of a held directory that may lose their names stay usable.
+/// Keeps the handles of a directory usable although it may be removed or renamed.
 pub(super) fn keep_dir<B: Branch>(node: Option<&Node<B>>) {
     let places = node.map(Node::places);
     let writable =
@@ -186,8 +187,8 @@ pub(super) fn keep_dir<B: Branch>(node: Option<&Node<B>>) {
     writable.for_each(|place| place.member.branch.keep(&place.dir));
 }
 
-/// Whether something of the name below `places[depth]` would show if it were removed there.
-pub(super) fn shines_through<B: Branch>(
+/// Returns true if removing the name from `places[depth]` would reveal a lower entry.
+pub(super) fn lower_entry_exists<B: Branch>(
     places: &[BranchDir<B>],
     depth: usize,
     name: &OsStr,
@@ -198,20 +199,21 @@ pub(super) fn shines_through<B: Branch>(
     Ok(find(places, depth + 1, name)?.is_some())
 }
 
-/// Removes a directory that holds nothing but whiteouts: it is renamed away first, so that it goes at once and whole.
+/// Removes a directory that contains only whiteouts. It is renamed first so that it disappears
+/// atomically.
 pub(super) fn remove_dir<B: Branch>(at: &BranchDir<B>, name: &OsStr, number: u16) -> Result<()> {
     let branch = &at.member.branch;
     match branch.rmdir(&at.dir, name) {
         Err(Errno::ENOTEMPTY | Errno::EEXIST) => {}
         done => return done,
     }
-    let temporary = away(at, name, number)?;
+    let temporary = rename_to_temporary(at, name, number)?;
     clear(at, &temporary);
     Ok(())
 }
 
-/// Renames something to a free temporary name.
-pub(super) fn away<B: Branch>(
+/// Renames an entry to an unused temporary name.
+pub(super) fn rename_to_temporary<B: Branch>(
     at: &BranchDir<B>,
     name: &OsStr,
     number: u16,

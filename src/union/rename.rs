@@ -1,12 +1,13 @@
-//! Renaming: on one branch, in one step that shows.
+//! Renaming. A rename happens on one branch and becomes visible in one step.
 //!
-//! Everything is prepared so that the rename on the branch is the moment at which it happens: the source is copied up if
-//! its branch may not be written, a whiteout for the old name is laid under it where something below would show, and a
-//! directory that would merge with a lower one under its new name is made opaque. Then one rename; then what it left over
-//! (the replaced directory, a whiteout of the new name) is cleared.
+//! The preparations are invisible. The source is copied up if its branch is read-only. A whiteout
+//! is created for the old name if a lower entry would otherwise appear. A directory that would
+//! merge with a lower one under its new name is made opaque. One rename on the branch then takes
+//! effect, and the leftovers (the replaced directory, a whiteout of the new name) are removed.
 //!
-//! A directory can be renamed only if that moves all of it: when lower branches hold visible things of it, or when it would
-//! have to be copied up with content, the answer is `EXDEV` and mv(1) copies.
+//! A directory can be renamed only if all of its contents move with it. If it has visible entries
+//! on lower branches, or would have to be copied up with its contents, the result is `EXDEV` and
+//! mv(1) falls back to copying.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -16,8 +17,8 @@ use super::branch::{Branch, Errno, Kind, Replace, Result};
 use super::copy_up::AHEAD;
 use super::create::alive;
 use super::inode::{BranchDir, Member, Node};
-use super::lookup::{Found, find, lead, whited_out};
-use super::remove::{away, keep_dir, shines_through};
+use super::lookup::{Found, find, record_location, whited_out};
+use super::remove::{keep_dir, lower_entry_exists, rename_to_temporary};
 use super::target_branch::clear;
 use super::{Changes, Union, UnionEvent, reserved_names};
 
@@ -46,7 +47,7 @@ impl<B: Branch> Union<B> {
         self.rename_on(&mut changes, from, to, &source, target, &member)
     }
 
-    /// Copies a big file up before anybody has to wait for it.
+    /// Copies a large file up before the change lock is taken, so that it blocks nothing else.
     fn copy_ahead(&self, from: &Side<'_, B>) -> Result<()> {
         let Some(found) = find(&from.parent.places(), 0, from.name)? else { return Ok(()) };
         if found.stat.kind != Kind::File || found.stat.size <= AHEAD || found.top.writable() {
@@ -81,8 +82,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// The branch on which the rename happens: the source's, or the target's if that is higher; a writable one above if
-    /// it may not be written or the new name would be hidden there.
+    /// Chooses the branch for the rename: the higher of the source's and the target's. If that is
+    /// read-only, or the new name would be hidden there, a higher writable branch is used.
     fn rename_branch(
         &self,
         changes: &mut Changes,
@@ -101,12 +102,12 @@ impl<B: Branch> Union<B> {
         if member.writable() { Ok(member) } else { self.place_up(changes, from.parent, &member) }
     }
 
-    /// The branch that serves what was found: another one than it lies on if it is a pseudo-link.
+    /// Returns the branch that serves a lookup result, following a pseudo-link.
     fn shown(&self, found: &Found<B>) -> Arc<Member<B>> {
         self.through_plink(again(found)).0.top
     }
 
-    /// The branch below which nothing of a name shows.
+    /// Returns the branch below which a name is hidden.
     fn floor_for(&self, side: &Side<'_, B>) -> Result<Option<Arc<Member<B>>>> {
         for place in side.parent.places().iter() {
             if whited_out(place, side.name)? {
@@ -116,7 +117,7 @@ impl<B: Branch> Union<B> {
         Ok(super::lookup::floor_of(side.parent))
     }
 
-    /// Refuses a directory that would not move whole.
+    /// Returns `EXDEV` for a directory whose contents would not all move.
     fn movable(&self, found: &Found<B>, member: &Member<B>) -> Result<()> {
         if found.stat.kind != Kind::Dir {
             return Ok(());
@@ -128,7 +129,7 @@ impl<B: Branch> Union<B> {
         if whole { Ok(()) } else { Err(Errno::EXDEV) }
     }
 
-    /// Whether everything that the lower copies of a directory hold is hidden by its upper copies.
+    /// Returns true if every entry in the lower copies of a directory is whited out.
     fn only_hidden_below(&self, found: &Found<B>) -> Result<bool> {
         let merged = super::merged_listing::merge(&found.places.clone().into())?;
         Ok(merged.names().all(|(place, _)| place == 0) && {
@@ -137,7 +138,7 @@ impl<B: Branch> Union<B> {
         })
     }
 
-    /// Brings what was found to `member` under the name it has.
+    /// Ensures that the source exists on `member` under its current name.
     fn bring(
         &self,
         changes: &mut Changes,
@@ -197,7 +198,7 @@ impl<B: Branch> Union<B> {
         let hide = lower_shows(from, member)?;
         let dir = source.stat.kind == Kind::Dir;
         let whiteout = whited_out(&into, to.name)?;
-        if dir && (whiteout || lower_shows(to, member)?) {
+        if dir && (whiteout || self.settings().always_opaque || lower_shows(to, member)?) {
             self.make_opaque(&at, from.name, new_path)?;
         }
         if hide {
@@ -206,7 +207,7 @@ impl<B: Branch> Union<B> {
         keep_dir(node.as_deref());
         let aside = match &target {
             Some(t) if dir && t.top.id == member.id => {
-                Some(away(&into, to.name, changes.temporary)?)
+                Some(rename_to_temporary(&into, to.name, changes.temporary)?)
             }
             _ => None,
         };
@@ -218,7 +219,9 @@ impl<B: Branch> Union<B> {
                 let _ = self.remove_whiteout(&at, from.name, old_path);
             }
             let _ = node.inspect(|node| {
-                node.places().iter().for_each(|place| lead(place, from.parent, from.name))
+                node.places()
+                    .iter()
+                    .for_each(|place| record_location(place, from.parent, from.name))
             });
             return Err(e);
         }
@@ -226,7 +229,7 @@ impl<B: Branch> Union<B> {
             clear(&into, &aside);
         }
         if whiteout {
-            // It hides nothing any more: the name beside it counts.
+            // A failure is harmless, because a name takes precedence over a whiteout beside it.
             let _ = self.remove_whiteout(&into, to.name, new_path);
         }
         if let Some(target) = target {
@@ -235,12 +238,12 @@ impl<B: Branch> Union<B> {
             let gone =
                 (here || shadowed) && (target.stat.nlink <= 1 || target.stat.kind == Kind::Dir);
             self.settle_plink(target.stat.key);
-            self.nameless_now(replaced.as_ref(), to.parent, to.name, gone, target.stat.key);
+            self.drop_name(replaced.as_ref(), to.parent, to.name, gone, target.stat.key);
         }
         show_change(from.parent, &at);
         show_change(to.parent, &into);
         self.renamed(node.as_ref(), from, to, member);
-        self.tell(|| UnionEvent::Renamed {
+        self.emit(|| UnionEvent::Renamed {
             at: self.at.clone(),
             from: old_path(),
             to: new_path(),
@@ -249,22 +252,22 @@ impl<B: Branch> Union<B> {
         Ok(())
     }
 
-    /// A replaced file on a lower branch is only covered by the rename. Where that branch is writable it is removed there, so that
-    /// its room is free and its other names know; whether it was.
+    /// Deletes a replaced file from a lower writable branch, where the rename only covers it. This
+    /// frees its space and corrects its link count. Returns true if it was deleted.
     fn clear_shadowed(&self, to: &Side<'_, B>, target: &Found<B>) -> bool {
         let removable = target.stat.kind != Kind::Dir && target.top.writable();
         let at = to.parent.place_on(&target.top).filter(|_| removable);
         at.is_some_and(|at| target.top.branch.unlink(&at.dir, to.name).is_ok())
     }
 
-    /// The held node of a name as it is now.
+    /// Returns the existing node that a name currently refers to.
     fn now(&self, side: &Side<'_, B>) -> Result<Option<Arc<Node<B>>>> {
         let found = find(&side.parent.places(), 0, side.name)?.ok_or(Errno::ENOENT)?;
         let (found, _) = self.through_plink(found);
         Ok(self.known(&found.stat))
     }
 
-    /// A node has another name now, and of a directory only the copy on `member` moved.
+    /// Updates a node after a rename. For a directory, only the copy on `member` has moved.
     fn renamed(
         &self,
         node: Option<&Arc<Node<B>>>,
@@ -288,7 +291,7 @@ impl<B: Branch> Union<B> {
                 state.places =
                     state.places.iter().filter(|p| p.member.id == member.id).cloned().collect();
                 state.floor = floor.or_else(|| Some(member.clone()));
-                state.places.iter().for_each(|place| lead(place, to.parent, to.name));
+                state.places.iter().for_each(|place| record_location(place, to.parent, to.name));
             }
         }
         let mut table = self.table.lock();
@@ -296,11 +299,11 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Whether something of a name below `member` would show if nothing of it were on `member` and above.
+/// Returns true if a lower entry would be visible without the name on `member` and above.
 fn lower_shows<B: Branch>(side: &Side<'_, B>, member: &Member<B>) -> Result<bool> {
     let places = side.parent.places();
     match places.iter().position(|p| p.member.id == member.id) {
-        Some(depth) => shines_through(&places, depth, side.name),
+        Some(depth) => lower_entry_exists(&places, depth, side.name),
         None => Ok(false),
     }
 }

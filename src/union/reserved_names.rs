@@ -1,17 +1,18 @@
-//! Names with a meaning on disk: AUFS's whiteouts and bookkeeping.
+//! The reserved names of AUFS's on-disk format: whiteouts and bookkeeping files.
 //!
-//! A file `.wh.NAME` on an upper branch hides `NAME` below; a file `.wh..wh..opq` inside a directory hides everything
-//! that lower branches have in it. The same form is used by OCI image layers. All of it begins with [`PREFIX`], and no
-//! such name can be seen, made or removed through the union.
+//! A file `.wh.NAME` hides `NAME` on lower branches. A file `.wh..wh..opq` inside a directory hides
+//! the contents of that directory on lower branches. OCI image layers use the same format. All
+//! reserved names start with [`PREFIX`]. They cannot be created or removed through the union, and
+//! are visible only with the `shwh` option.
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 
 use super::branch::{Errno, Result};
 
-/// Every reserved name begins so.
+/// The prefix of every reserved name.
 pub const PREFIX: &[u8] = b".wh.";
-/// Bookkeeping names begin so; they hide nothing.
+/// The prefix of bookkeeping names, which are not whiteouts.
 pub const META: &[u8] = b".wh..wh.";
 /// Inside a directory: lower directories of the name are not merged.
 pub const OPAQUE: &str = ".wh..wh..opq";
@@ -19,7 +20,7 @@ pub const OPAQUE: &str = ".wh..wh..opq";
 pub const BASE: &str = ".wh..wh.aufs";
 /// At the top of a writable branch: pseudo-links.
 pub const PLINK: &str = ".wh..wh.plnk";
-/// At the top of a writable branch: copies of open files that have no name any more.
+/// At the top of a writable branch: copies of open files that have been unlinked.
 pub const ORPHAN: &str = ".wh..wh.orph";
 /// Longest name through the union: 255 − 4·2 − 1 − 4.
 pub const NAME_MAX: usize = 242;
@@ -47,7 +48,8 @@ pub fn whiteout(name: &OsStr) -> OsString {
     OsString::from_vec(bytes)
 }
 
-/// The name that a whiteout hides; `None` if this is no whiteout. Bookkeeping names, `.wh.`, `.wh..` and `.wh...` hide nothing.
+/// Returns the name that a whiteout hides. Returns `None` for ordinary names, bookkeeping names,
+/// `.wh.`, `.wh..` and `.wh...`.
 pub fn hidden_by(name: &OsStr) -> Option<&OsStr> {
     let bytes = name.as_bytes();
     let hidden = bytes.strip_prefix(PREFIX)?;
@@ -55,7 +57,7 @@ pub fn hidden_by(name: &OsStr) -> Option<&OsStr> {
     (!nothing).then(|| OsStr::from_bytes(hidden))
 }
 
-/// The name of something in progress: `.wh..wh.NAME.XXXX`, four hex digits. At most 255 bytes.
+/// Returns a temporary name, `.wh..wh.NAME.XXXX` with four hex digits, of at most 255 bytes.
 pub fn temporary(name: &OsStr, number: u16) -> OsString {
     let mut bytes = META.to_vec();
     bytes.extend_from_slice(&name.as_bytes()[..name.len().min(NAME_MAX)]);

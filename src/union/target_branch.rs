@@ -1,25 +1,25 @@
-//! Where to write: choosing a branch, and making the directories that it lacks.
+//! Choosing the branch to write to, and creating the directories that it lacks.
 //!
-//! Everything that takes `&mut Changes` runs under the union's one lock for changes. Whatever takes more than one step is
-//! made under a temporary name (`.wh..wh.NAME.XXXX`) and renamed into its place when it is whole, so a kill leaves at most
-//! a leftover that nobody sees.
+//! Every function that takes `&mut Changes` runs under the change lock. An object that takes
+//! several steps to create is built under a temporary name (`.wh..wh.NAME.XXXX`) and then renamed
+//! into place, so a kill leaves at most an invisible temporary file.
 
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
 
-use super::attributes::{dress, keep_times};
+use super::attributes::{copy_attributes, keep_times};
 use super::branch::{At, Branch, Errno, Kind, Replace, Result};
 use super::inode::{BranchDir, Member, Node};
 use super::lookup::whited_out;
-use super::policy::{self, Candidate, Create, Question};
+use super::policy::{Candidate, CopyUp, Create, Question};
 use super::{Changes, Union, UnionEvent, reserved_names};
 
 /// A branch chosen for a new name.
 pub(super) struct Chosen<B: Branch> {
     pub member: Arc<Member<B>>,
-    /// Whether it holds a whiteout of the name, to be removed.
+    /// Whether the branch has a whiteout for the name, which must be removed.
     pub whiteout: bool,
-    /// The branch below which nothing of the name shows, if there is one.
+    /// The branch below which the name is hidden, if any.
     pub floor: Option<Arc<Member<B>>>,
 }
 
@@ -58,7 +58,7 @@ impl<B: Branch> Union<B> {
         let member = shape.members[policy.choose(&question).ok_or(Errno::EROFS)?].clone();
         changes.turn += usize::from(!dir);
         let whiteout = hiding == Some(member.id);
-        self.tell(|| UnionEvent::Placed {
+        self.emit(|| UnionEvent::Placed {
             at: self.at.clone(),
             path: parent.path_of(name),
             branch: member.index(),
@@ -67,20 +67,37 @@ impl<B: Branch> Union<B> {
         Ok(Chosen { member, whiteout, floor })
     }
 
-    /// Chooses the branch to which something in `parent`, now on `source`, is copied up.
+    /// Chooses the branch for the copy-up of an object in `parent` that is now on `source`.
     pub(super) fn place_up(
         &self,
         changes: &mut Changes,
-        parent: &Node<B>,
+        parent: &Arc<Node<B>>,
         source: &Member<B>,
     ) -> Result<Arc<Member<B>>> {
-        let shape = self.shape.read();
-        if shape.settings.read_only {
+        self.place_up_with(changes, parent, source, self.settings().copy_up)
+    }
+
+    /// Like [`Union::place_up`], with an explicit policy.
+    pub(super) fn place_up_with(
+        &self,
+        changes: &mut Changes,
+        parent: &Arc<Node<B>>,
+        source: &Member<B>,
+        policy: CopyUp,
+    ) -> Result<Arc<Member<B>>> {
+        if self.settings().read_only {
             return Err(Errno::EROFS);
         }
-        let branches = self.candidates(changes, &shape.members, parent, None);
-        let index = policy::copy_up(&branches, source.index()).ok_or(Errno::EROFS)?;
-        Ok(shape.members[index].clone())
+        let members = self.members();
+        let branches = self.candidates(changes, &members, parent, None);
+        let target = &members[policy.choose(&branches, source.index()).ok_or(Errno::EROFS)?];
+        // A hidden non-directory can be in the way on a branch that lacks the parent.
+        if policy != CopyUp::TopDownParent
+            && let Err(Errno::EEXIST | Errno::ENOTDIR) = self.ensure_dir(changes, parent, target)
+        {
+            return self.place_up_with(changes, parent, source, CopyUp::TopDownParent);
+        }
+        Ok(target.clone())
     }
 
     fn candidates(
@@ -111,7 +128,7 @@ impl<B: Branch> Union<B> {
         free
     }
 
-    /// The directory's copy on a branch; made, with its parents, if it is not there.
+    /// Returns a directory's copy on a branch, creating it and its parents if necessary.
     pub(super) fn ensure_dir(
         &self,
         changes: &mut Changes,
@@ -141,7 +158,7 @@ impl<B: Branch> Union<B> {
                     0,
                 )?;
             }
-            dress(&top.member, At::Dir(&top.dir), member, made, &stat, up)?;
+            copy_attributes(&top.member, At::Dir(&top.dir), member, made, &stat, up)?;
             member.branch.rename(&at.dir, temporary, &at.dir, &name, Replace::No)
         })?;
         if whiteout {
@@ -153,13 +170,13 @@ impl<B: Branch> Union<B> {
         let place = BranchDir { member: member.clone(), dir, key };
         self.add_place(node, place.clone());
         if up {
-            self.tell_copied(node, &top.member, member, 0);
+            self.emit_copied(node, &top.member, member, 0);
         }
         Ok(place)
     }
 
-    /// As [`Union::ensure_dir`], for renames and links: where something that is no directory stands in the way on that
-    /// branch, unseen, the answer is that the branch cannot be reached from here.
+    /// Like [`Union::ensure_dir`], for rename and link. Returns `EXDEV` if a hidden non-directory
+    /// on that branch is in the way.
     pub(super) fn reach_dir(
         &self,
         changes: &mut Changes,
@@ -172,7 +189,7 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Merges a further copy into a directory.
+    /// Adds a branch directory to a merged directory.
     pub(super) fn add_place(&self, node: &Arc<Node<B>>, place: BranchDir<B>) {
         let key = place.key;
         {
@@ -188,8 +205,8 @@ impl<B: Branch> Union<B> {
         self.host.regrouped(node.ino);
     }
 
-    pub(super) fn tell_copied(&self, node: &Node<B>, from: &Member<B>, to: &Member<B>, bytes: u64) {
-        self.tell(|| UnionEvent::CopiedUp {
+    pub(super) fn emit_copied(&self, node: &Node<B>, from: &Member<B>, to: &Member<B>, bytes: u64) {
+        self.emit(|| UnionEvent::CopiedUp {
             at: self.at.clone(),
             path: node.path(),
             from: from.index(),
@@ -198,7 +215,7 @@ impl<B: Branch> Union<B> {
         });
     }
 
-    /// Runs `make` with a free temporary name; what is left under it after an error is removed.
+    /// Runs `make` with an unused temporary name, and removes that name if `make` fails.
     pub(super) fn under_temporary<T>(
         &self,
         changes: &mut Changes,
@@ -210,7 +227,7 @@ impl<B: Branch> Union<B> {
         make(&temporary).inspect_err(|_| clear(at, &temporary))
     }
 
-    /// A temporary name that is free in a directory.
+    /// Returns a temporary name that is not in use in a directory.
     pub(super) fn free_temporary(
         &self,
         changes: &mut Changes,
@@ -230,7 +247,7 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Removes whatever lies under a temporary name, with what is in it.
+/// Removes a temporary name recursively.
 pub(super) fn clear<B: Branch>(at: &BranchDir<B>, name: &OsStr) {
     let branch = &at.member.branch;
     if branch.unlink(&at.dir, name).is_ok() {

@@ -1,4 +1,4 @@
-//! Whiteouts and opaque marks: files on a branch that hide what is below.
+//! Whiteouts and opaque markers: files on a branch that hide entries on lower branches.
 
 use std::ffi::OsStr;
 
@@ -7,7 +7,8 @@ use super::inode::BranchDir;
 use super::{Union, UnionEvent, reserved_names};
 
 impl<B: Branch> Union<B> {
-    /// Hides a name on a branch from all below. A hard link of the base file, or, where that fails, a file of its own.
+    /// Creates a whiteout as a hard link to the base file. It is a separate file if linking fails
+    /// or the branch has `+nolwh`.
     pub(super) fn make_whiteout(
         &self,
         at: &BranchDir<B>,
@@ -15,8 +16,11 @@ impl<B: Branch> Union<B> {
         path: impl FnOnce() -> String,
     ) -> Result<()> {
         let (whiteout, branch) = (reserved_names::whiteout(name), &at.member.branch);
-        let linked =
-            branch.link(&branch.root(), OsStr::new(reserved_names::BASE), &at.dir, &whiteout);
+        let linked = if at.member.permission().nolwh {
+            Err(Errno::EMLINK)
+        } else {
+            branch.link(&branch.root(), OsStr::new(reserved_names::BASE), &at.dir, &whiteout)
+        };
         let made = linked.or_else(|error| match error {
             Errno::EEXIST => Err(error),
             _ => branch.mknod(&at.dir, &whiteout, Kind::File, 0o444, 0),
@@ -26,7 +30,7 @@ impl<B: Branch> Union<B> {
             path: path(),
             branch: at.member.index(),
         };
-        self.tell_done(made, Errno::EEXIST, event)
+        self.emit_if_changed(made, Errno::EEXIST, event)
     }
 
     /// Removes the whiteout of a name, if there is one.
@@ -42,7 +46,7 @@ impl<B: Branch> Union<B> {
             path: path(),
             branch: at.member.index(),
         };
-        self.tell_done(removed, Errno::ENOENT, event)
+        self.emit_if_changed(removed, Errno::ENOENT, event)
     }
 
     /// Marks the directory `name` in `at` opaque.
@@ -65,11 +69,12 @@ impl<B: Branch> Union<B> {
             path: path(),
             branch: at.member.index(),
         };
-        self.tell_done(made, Errno::EEXIST, event)
+        self.emit_if_changed(made, Errno::EEXIST, event)
     }
 
-    /// Reports what was done. That it was so `before` is no failure, and no news.
-    fn tell_done(
+    /// Reports a successful change. The error `before` means that there was nothing to do, so it
+    /// counts as success without an event.
+    fn emit_if_changed(
         &self,
         done: Result<()>,
         before: Errno,
@@ -77,7 +82,7 @@ impl<B: Branch> Union<B> {
     ) -> Result<()> {
         match done {
             Err(error) if error == before => Ok(()),
-            done => done.map(|()| self.tell(event)),
+            done => done.map(|()| self.emit(event)),
         }
     }
 }

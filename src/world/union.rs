@@ -1,6 +1,6 @@
-//! The union part of the picture: a fold over its events.
+//! The state of the union mounts, built from their events.
 //!
-//! Each mount is known with its branches and its names ([`super::disks`]).
+//! Each mount has its branches and its file names ([`super::disks`]).
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::disks::UnionName;
 use crate::union::{BranchInfo, UnionEvent};
 
-/// What is known of the union mounts, by mount point.
+/// The union mounts, by mount point.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Picture {
     pub mounts: BTreeMap<String, Mount>,
@@ -17,21 +17,21 @@ pub struct Picture {
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Mount {
-    /// The process that serves it, by its name in the world.
+    /// The world's name for the process that serves it.
     pub who: String,
     pub branches: Vec<BranchInfo>,
     /// Options that differ from the defaults.
     pub options: String,
-    /// Its names, and who has something of them.
+    /// Its file names, and which branches have each of them.
     #[serde(default)]
     pub names: Vec<UnionName>,
-    /// When something happened in it last, wall time in microseconds since the epoch.
+    /// The time of its last event, in microseconds since the epoch.
     #[serde(default)]
     pub at: u64,
 }
 
 impl Picture {
-    /// Folds one event, reported by `who` at wall time `at` (microseconds since the epoch), into the picture.
+    /// Applies an event that the process `who` reported at `at` (microseconds since the epoch).
     pub fn apply(&mut self, who: &str, at: u64, happening: &UnionEvent) {
         if let UnionEvent::Unmounted { at } = happening {
             self.mounts.remove(at);

@@ -20,6 +20,8 @@ redis-cli-resp3 = this redis-cli supports only RESP2; use `HELLO 2`, or a client
 raft-no-leader = CLUSTERDOWN no leader was elected in time; check that a majority of the nodes are running and connected
 raft-unconfirmed = CLUSTERDOWN the last known leader, { $name }, did not confirm the write in time; it may or may not be applied later
 raft-no-answer = CLUSTERDOWN the last known leader, { $name }, did not answer in time; try again
+raft-bad-peer = expected NAME=ADDRESS:PORT, such as n2=127.0.0.2:7400
+raft-bad-speed = expected a speed between 0.001 and 1
 raft-listen = cannot listen on { $address }: { $why }; check whether another node is using that address
 raft-bad-snapshot = the snapshot at index { $index } cannot be read ({ $why }); move the node's data folder away to start with an empty log
 raft-data-in-use = { $path } is in use; check whether this node is already running

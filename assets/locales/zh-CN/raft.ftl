@@ -40,6 +40,8 @@ redis-cli-resp3 = 这个 redis-cli 只支持 RESP2；请使用 `HELLO 2`，或�
 raft-no-leader = CLUSTERDOWN 未能及时选出 leader；请检查是否有过半数节点正在运行且相互连通
 raft-unconfirmed = CLUSTERDOWN 最近已知的 leader { $name } 未能及时确认这次写入；它之后可能生效，也可能丢失
 raft-no-answer = CLUSTERDOWN 最近已知的 leader { $name } 未能及时响应；请重试
+raft-bad-peer = 格式应为 NAME=ADDRESS:PORT，例如 n2=127.0.0.2:7400
+raft-bad-speed = 速度应在 0.001 到 1 之间
 raft-listen = 无法监听 { $address }：{ $why }；请检查是否有其他节点占用了该地址
 raft-bad-snapshot = 无法读取索引 { $index } 处的快照（{ $why }）；移走该节点的数据目录后，节点将以空日志启动
 raft-data-in-use = { $path } 正被占用；请检查该节点是否已在运行

@@ -1,45 +1,48 @@
-//! `mount.aufs SOURCE TARGET [-o OPTIONS]`: what mount(8) calls for `mount -t aufs`.
+//! `mount.aufs SOURCE TARGET [-o OPTIONS]`, the helper that mount(8) calls for `mount -t aufs`.
 //!
-//! With `remount` among the options it goes to the running union instead. Exit codes are mount(8)'s: 0 mounted, 1 usage or
-//! refused options, 32 the mount failed.
+//! If the options include `remount`, they are sent to the running union instead. The exit codes are
+//! those of mount(8): 0 success, 1 usage or invalid options, 32 the mount failed.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use crate::i18n::Message;
 use crate::union::change_branches::Refused;
 use crate::union::mount::{attach, control, session};
 use crate::union::options;
 
-const HELP: &str = "\
-Examples:
-  mount -t aufs -o br=/rw=rw:/ro=ro none /mnt
-  mount -t aufs -o dirs=./Branch-0:./Branch-1:./Branch-2 none ./MountPoint
-  mount -o remount,append:/more=ro /mnt
-  mount -o remount,del:/more /mnt
-
-Usage: mount.aufs SOURCE TARGET [-o OPTIONS]
-
-Options:
-  br=DIR[=PERM][:DIR…]  branches, topmost first (also br:, dirs=)
-  add:N:DIR  ins:N:DIR  append:DIR  prepend:DIR  del:DIR  mod:DIR=PERM
-  PERM: rw ro rr  ro+wh
-  create=tdp|rr|mfs[:SECONDS]   udba=notify|reval|none
-  remount ro rw nosuid nodev noexec noatime";
+/// The command line that mount(8) passes.
+#[derive(Default)]
+struct Arguments {
+    words: Vec<String>,
+    /// All option lists, joined with commas.
+    options: String,
+    /// `-s`: ignore unknown options.
+    sloppy: bool,
+    /// `-f`: check the options without mounting.
+    fake: bool,
+}
 
 pub fn main(args: &[OsString]) -> ExitCode {
-    let (words, options) = match read(args) {
-        Ok(read) => read,
-        Err(why) => return fail(1, &format!("{why}\n\n{HELP}")),
+    let usage = |why: Message| fail(1, &format!("{why}\n\n{}", Message::new("union-help")));
+    let Arguments { words, options, sloppy, fake } = match read(args) {
+        Ok(arguments) => arguments,
+        Err(why) => return usage(why),
     };
     let [source, target] = &words[..] else {
-        return fail(1, &format!("needs a source and a mount point\n\n{HELP}"));
+        return usage(Message::new("union-needs-operands"));
     };
-    let parsed = match options::parse(&options) {
+    let parsed = match options::parse_with(&options, sloppy) {
         Ok(parsed) => parsed,
         Err(why) => return fail(1, &why.to_string()),
     };
-    parsed.warnings.iter().for_each(|w| eprintln!("mount.aufs: warning: {w}"));
+    for warning in &parsed.warnings {
+        eprintln!("mount.aufs: {}", Message::new("union-warning").with("text", warning));
+    }
+    if fake {
+        return ExitCode::SUCCESS;
+    }
     let target = PathBuf::from(target);
     let done = if parsed.has("remount") {
         remount(options, &parsed, &target)
@@ -59,29 +62,36 @@ pub fn main(args: &[OsString]) -> ExitCode {
 }
 
 fn remount(options: String, parsed: &options::Options, target: &Path) -> Result<(), Refused> {
-    let cwd = std::env::current_dir()
-        .map_err(|e| Refused::of(&e, format!("the current directory: {e}")))?;
+    let no_cwd = |e| Refused::of(&e, Message::new("union-no-cwd").with("why", &e).to_string());
+    let cwd = std::env::current_dir().map_err(no_cwd)?;
     let asked = control::Asked::Remount { options, cwd: cwd.to_string_lossy().into_owned() };
     attach::remount_kernel(target, parsed)?;
     control::ask(target, &asked)
 }
 
-/// The words, and the options together, of the arguments that mount(8) gives, in any order.
-fn read(args: &[OsString]) -> Result<(Vec<String>, String), String> {
-    let (mut words, mut options) = (Vec::new(), String::new());
+/// Parses the arguments, which can be in any order.
+fn read(args: &[OsString]) -> Result<Arguments, Message> {
+    let mut read = Arguments::default();
     let mut args = args.iter().map(|a| a.to_string_lossy().into_owned());
     while let Some(arg) = args.next() {
         match arg.as_str() {
-            "-o" => add_options(&mut options, &args.next().ok_or("-o needs a list")?),
+            "-o" => {
+                let list = args.next().ok_or_else(|| Message::new("union-needs-list"))?;
+                add_options(&mut read.options, &list);
+            }
             "-t" | "-N" => drop(args.next()),
             "-n" | "-v" => {}
-            "-r" => add_options(&mut options, "ro"),
-            "-w" => add_options(&mut options, "rw"),
-            flag if flag.starts_with('-') => return Err(format!("unknown flag {flag}")),
-            _ => words.push(arg),
+            "-s" => read.sloppy = true,
+            "-f" => read.fake = true,
+            "-r" => add_options(&mut read.options, "ro"),
+            "-w" => add_options(&mut read.options, "rw"),
+            flag if flag.starts_with('-') => {
+                return Err(Message::new("union-unknown-flag").with("flag", flag));
+            }
+            _ => read.words.push(arg),
         }
     }
-    Ok((words, options))
+    Ok(read)
 }
 
 fn add_options(all: &mut String, more: &str) {

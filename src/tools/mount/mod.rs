@@ -1,4 +1,4 @@
-//! What mount(8) and umount(8) call for `aufs` and `glusterfs`.
+//! The helpers that mount(8) and umount(8) call for `aufs` and `glusterfs`.
 
 pub mod aufs;
 pub mod glusterfs;

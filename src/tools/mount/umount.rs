@@ -1,5 +1,7 @@
-//! `umount.aufs` and `umount.glusterfs TARGET [-flnrv]`: what umount(8) calls for our mounts. The pseudo-links of a union are made real
-//! first, and it is waited for the process that served it, so that nothing of it is open in the branches any more.
+//! `umount.aufs` and `umount.glusterfs TARGET [-flnrv]`, the helpers that umount(8) calls.
+//!
+//! For a union, the helper first turns pseudo-links into real links. After unmounting, it waits for
+//! the daemon to exit so that no file in the branches is still open.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -7,12 +9,13 @@ use std::process::ExitCode;
 
 use nix::mount::{MntFlags, umount2};
 
+use crate::i18n::Message;
 use crate::union::mount::control;
 use crate::world::client::Client;
 use crate::world::event::Process::Ended;
 use crate::world::{What, wire};
 
-/// The verb. Exit codes are umount(8)'s: 0 done, 1 usage, 32 failed.
+/// Runs the command. The exit codes are those of umount(8): 0 success, 1 usage, 32 failure.
 pub fn main(args: &[OsString]) -> ExitCode {
     let mut flags = 0;
     let mut target = None;
@@ -29,7 +32,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
         }
     }
     let Some(target) = target else {
-        eprintln!("umount: needs a mount point: umount TARGET [-flnrv]");
+        eprintln!("umount: {}", Message::new("umount-usage"));
         return ExitCode::from(1);
     };
     let _ = control::ask(&target, &control::Asked::Flush);
@@ -39,7 +42,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
             if flags == 0 {
                 server.iter().for_each(control::wait_for_end);
             } else if let Ok(keeper) = Client::connect(&wire::socket_path()) {
-                // Who still works in it keeps its process alive, but the mount has ended now.
+                // The daemon runs until its last user leaves, so report the unmount now.
                 let ended = What::Process(Ended { how: "unmounted".into() });
                 keeper.report(&format!("mount:{}", target.display()), ended);
             }
@@ -48,7 +51,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
         Err(why) => {
             let busy = why.raw_os_error() == Some(libc::EBUSY);
             let hint =
-                if busy { " (somebody works in it; `umount -l` lets them finish)" } else { "" };
+                if busy { format!("; {}", Message::new("umount-busy")) } else { String::new() };
             eprintln!("umount: {}: {why}{hint}", target.display());
             ExitCode::from(32)
         }

@@ -1,35 +1,54 @@
-//! Where a union meets the machine: the directories that it is made of, and the kernel's mount table.
+//! Opening the branch directories, and calling mount(2).
 
 use std::ffi::OsStr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use nix::mount::{MsFlags, mount};
 
 use super::disk_branch::RealBranch;
-use crate::fuse::{Kernel, Mount};
-use crate::union::branch::Errno;
+use crate::fuse::{self, Kernel, Mount};
+use crate::i18n::Message;
+use crate::union::branch::{Branch, Errno};
 use crate::union::change_branches::{Candidate, Refused};
 use crate::union::options::{Opt, Options};
 
 /// Opens a directory as a branch.
 ///
 /// # Errors
-/// `EINVAL` for what cannot be one, with the reason.
+/// `EINVAL`, with the reason, if the directory cannot be a branch.
 pub fn open_branch(path: &str, target: Option<&Path>) -> Result<Candidate<RealBranch>, Refused> {
-    let bad = |why: String| Refused::new(Errno::EINVAL, why);
-    let full = Path::new(path).canonicalize().map_err(|e| bad(format!("branch {path}: {e}")))?;
+    let cannot_open = |why: &dyn std::fmt::Display| {
+        let message = Message::new("union-branch-open").with("path", path).with("why", why);
+        Refused::because(Errno::EINVAL, message)
+    };
+    let full = Path::new(path).canonicalize().map_err(|e| cannot_open(&e))?;
     if !full.is_dir() {
-        return Err(bad(format!("branch {path} is no directory")));
+        return Err(Refused::about(Errno::EINVAL, "union-branch-not-directory", path));
     }
     if target.is_some_and(|t| full.starts_with(t)) {
-        return Err(bad(format!("branch {path} is the mount point itself or lies in it")));
+        return Err(Refused::about(Errno::EINVAL, "union-branch-in-mount-point", path));
     }
-    let branch = RealBranch::open(full.as_os_str())
-        .map_err(|e| bad(format!("branch {path}: {}", e.desc())))?;
+    let branch = RealBranch::open(full.as_os_str()).map_err(|e| cannot_open(&e.desc()))?;
+    for masked in masked_directories(&full, target) {
+        branch.mask(&masked.to_string_lossy()).map_err(|e| cannot_open(&e.desc()))?;
+    }
     Ok(Candidate { branch, path: full.to_string_lossy().into_owned() })
 }
 
-/// The mount flags of option words.
+/// Returns the directories that must appear empty in a branch: the union's own mount point and, for
+/// `/`, the kernel's file systems and the other unions, which could lead back to this one.
+fn masked_directories(branch: &Path, target: Option<&Path>) -> Vec<PathBuf> {
+    let mut masked = Vec::from_iter(target.filter(|t| t.starts_with(branch)).map(Path::to_owned));
+    if branch == Path::new("/") {
+        let system = ["/proc", "/sys", "/dev", "/run"].map(PathBuf::from);
+        masked.extend(system.into_iter().filter(|dir| dir.is_dir()));
+        let unions = fuse::mount_points("fuse.aufs").into_iter();
+        masked.extend(unions.filter(|at| at.parent().is_some_and(Path::is_dir)));
+    }
+    masked
+}
+
+/// The options that correspond to mount flags.
 const MOUNT_FLAGS: [(&str, libc::c_ulong); 8] = [
     ("nosuid", libc::MS_NOSUID),
     ("nodev", libc::MS_NODEV),
@@ -41,7 +60,7 @@ const MOUNT_FLAGS: [(&str, libc::c_ulong); 8] = [
     ("silent", libc::MS_SILENT),
 ];
 
-/// Mounts: type `fuse.aufs`.
+/// Mounts a file system of type `fuse.aufs`.
 pub(super) fn mount_fuse(
     source: &str,
     options: &Options,
@@ -51,16 +70,13 @@ pub(super) fn mount_fuse(
     let flags = mount_flags(options);
     let mount = Mount { source: OsStr::new(source), kind: "fuse.aufs", flags, max_read: 0 };
     kernel.mount(target, &mount).map_err(|errno| {
-        let hint = if errno == Errno::EPERM {
-            " (mounting needs root, here or in a world: `terrarium run`)"
-        } else {
-            ""
-        };
-        Refused::new(errno, format!("mount: {}{hint}", errno.desc()))
+        let id =
+            if errno == Errno::EPERM { "union-mount-needs-root" } else { "union-mount-failed" };
+        Refused::because(errno, Message::new(id).with("why", errno.desc()))
     })
 }
 
-/// The words of an option list that are the kernel's.
+/// Returns the options that the kernel handles.
 pub(super) fn kernel_words(options: &Options) -> impl Iterator<Item = &'static str> {
     MOUNT_FLAGS.iter().map(|(word, _)| *word).filter(|word| options.has(word))
 }
@@ -76,15 +92,16 @@ fn mount_flags(options: &Options) -> libc::c_ulong {
     words.fold(if read_only == Some(true) { libc::MS_RDONLY } else { 0 }, |all, flag| all | flag)
 }
 
-/// The kernel's side of a remount: `ro`, `noexec` and their kin. mount(8) gives all that shall hold, not only what is new.
+/// Applies the kernel's flags of a remount, such as `ro` and `noexec`. mount(8) passes the complete
+/// set of flags, not only the changed ones.
 ///
 /// # Errors
-/// `EBUSY` if a file is open for writing and the mount shall be read-only.
+/// `EBUSY` if the mount is to become read-only while a file is open for writing.
 pub fn remount_kernel(target: &Path, options: &Options) -> Result<(), Refused> {
     let (none, flags) =
         (None::<&str>, MsFlags::from_bits_retain(libc::MS_REMOUNT | mount_flags(options)));
     mount(Some("none"), target, Some("none"), flags, none).map_err(|errno| {
-        let hint = if errno == Errno::EBUSY { " (a file is open for writing)" } else { "" };
-        Refused::new(errno, format!("remount: {}{hint}", errno.desc()))
+        let id = if errno == Errno::EBUSY { "union-remount-busy" } else { "union-mount-failed" };
+        Refused::because(errno, Message::new(id).with("why", errno.desc()))
     })
 }

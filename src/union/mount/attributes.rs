@@ -1,4 +1,4 @@
-//! Attributes, times, errors: from the core's form to the kernel's, and back.
+//! Conversions of attributes, times and errors between the core's types and FUSE's.
 
 use std::time::UNIX_EPOCH;
 
@@ -8,7 +8,7 @@ use crate::fuse;
 use crate::union::Caller;
 use crate::union::branch::{Errno, Kind, SetTime, Stat, Time};
 
-/// An error of the core as fuser has it.
+/// Converts an errno for fuser.
 pub(super) fn fail(errno: Errno) -> FuseErrno {
     FuseErrno::from_i32(errno as i32)
 }
@@ -30,7 +30,7 @@ pub(super) fn real_rdev(rdev: u32) -> u64 {
     libc::makedev(major, minor)
 }
 
-/// Attributes under a number.
+/// Converts attributes, using the union's inode number.
 pub(super) fn attr(ino: u64, stat: &Stat) -> FileAttr {
     let time = |time: Time| fuse::system_time(time.secs, time.nanos);
     FileAttr {
@@ -52,7 +52,7 @@ pub(super) fn attr(ino: u64, stat: &Stat) -> FileAttr {
     }
 }
 
-/// The answer "there is no such name, and you may remember that": an entry without a number.
+/// Returns the attributes for a cacheable negative lookup, which has inode number 0.
 pub(super) fn absent() -> FileAttr {
     let epoch = Time::default();
     let stat = Stat {
@@ -73,7 +73,7 @@ pub(super) fn absent() -> FileAttr {
     attr(0, &stat)
 }
 
-/// An ordinary user who writes: his process and group.
+/// The process and group of an ordinary user who is writing.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Writer {
     pid: u32,
@@ -81,17 +81,18 @@ pub(super) struct Writer {
 }
 
 impl Writer {
-    /// Who asks.
+    /// Returns the sender of a request.
     pub fn of(req: &Request) -> Self {
         Self { pid: req.pid(), gid: req.gid() }
     }
 
-    /// Who asks, unless it is root.
+    /// Returns the sender of a request, unless it is root.
     pub fn unless_root(req: &Request) -> Option<Self> {
         (req.uid() != 0).then(|| Self::of(req))
     }
 
-    /// Whether his process is in a group neither by its own nor by its further groups. One that we cannot see counts as in it.
+    /// Returns true if `gid` is neither the process's group nor one of its supplementary groups. A
+    /// process that is not visible in `/proc` counts as a member.
     pub fn is_outside(self, gid: u32) -> bool {
         let status =
             std::fs::read_to_string(format!("/proc/{}/status", self.pid)).unwrap_or_default();
@@ -101,7 +102,7 @@ impl Writer {
     }
 }
 
-/// Who asks.
+/// Returns the sender of a request as the owner for new objects.
 pub(super) fn caller(req: &Request, umask: u32) -> Caller {
     Caller { uid: req.uid(), gid: req.gid(), umask }
 }

@@ -1,8 +1,8 @@
-//! The control socket of a mount: how `mount -o remount,…` reaches the daemon.
+//! The control socket, through which `mount -o remount,…` reaches the daemon.
 //!
-//! FUSE does not hand the options of a remount to the daemon, so `mount.aufs` brings them here: one connection, one
-//! message each way. The socket is named after the mount's device number, which a remount learns from the mount point, however
-//! it is reached.
+//! FUSE does not pass remount options to the daemon, so `mount.aufs` sends them here. Each
+//! connection carries one request and one reply. The socket is named after the mount's device
+//! number, which is the same through every path to the mount.
 
 use std::fs::Permissions;
 use std::io::{self, Read};
@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::remount;
 use super::shared::Shared;
 use crate::fuse::{Kernel, device_of};
+use crate::i18n::Message;
 use crate::union::branch::Errno;
 use crate::union::change_branches::Refused;
 use crate::world::event::Process;
@@ -28,19 +29,20 @@ use crate::world::{Reporter, What};
 pub enum Asked {
     /// Apply this option list to the live union. Paths in it are absolute or relative to `cwd`.
     Remount {
-        /// The list as `-o` has it.
+        /// The options as given to `-o`.
         options: String,
-        /// Where the caller stands.
+        /// The caller's working directory.
         cwd: String,
     },
-    /// Make the other names of pseudo-links real before an unmount.
+    /// Turn pseudo-links into real links before an unmount.
     Flush,
 }
 
-/// It was done; or the error number that mount(2) would give, and why.
-type Said = Result<(), (i32, String)>;
+/// Success, or the errno that mount(2) would return and a message.
+type Response = Result<(), (i32, String)>;
 
-/// Where control sockets lie: in the world's `/run`, else in a private directory of the user.
+/// Returns the directory for control sockets: under `/run` in a world, and otherwise a private
+/// directory of the user.
 pub fn directory() -> PathBuf {
     let world = Path::new("/run/terrarium/union");
     if world.parent().is_some_and(Path::is_dir)
@@ -60,31 +62,29 @@ pub fn socket_of(target: &Path) -> io::Result<PathBuf> {
     Ok(directory().join(format!("{:x}.sock", std::fs::metadata(target)?.dev())))
 }
 
-/// Asks the mount at `target`.
+/// Sends a request to the mount at `target`.
 pub fn ask(target: &Path, asked: &Asked) -> Result<(), Refused> {
     let nobody = |e: io::Error| {
-        Refused::new(
-            Errno::EINVAL,
-            format!("{} is no union of terrarium's that answers ({e})", target.display()),
-        )
+        let message = Message::new("union-not-mounted").with("path", target.display());
+        Refused::because(Errno::EINVAL, message.with("why", e))
     };
     let mut stream = UnixStream::connect(socket_of(target).map_err(nobody)?).map_err(nobody)?;
     write_frame(&mut stream, asked).map_err(nobody)?;
-    let said: Said = read_frame(&mut stream).map_err(nobody)?;
-    said.map_err(|(errno, why)| Refused::new(Errno::from_raw(errno), why))
+    let response: Response = read_frame(&mut stream).map_err(nobody)?;
+    response.map_err(|(errno, why)| Refused::new(Errno::from_raw(errno), why))
 }
 
-/// How long an unmount waits for the process that served it. It lives on if the union is mounted elsewhere too.
-const FAREWELL: Duration = Duration::from_millis(500);
+/// How long an unmount waits for the daemon, which keeps running if the union has other mounts.
+const EXIT_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// A line to the process that serves the mount at `target`, if it is one of ours and can be seen from here.
+/// Connects to the daemon of the mount at `target`, if it is a union and its socket is visible.
 pub fn server(target: &Path) -> Option<UnixStream> {
     UnixStream::connect(socket_of(target).ok()?).ok()
 }
 
-/// Waits until the process at the other end of a line has ended, but not for long.
+/// Waits briefly for the daemon at the other end of a connection to exit.
 pub fn wait_for_end(mut server: &UnixStream) {
-    let _ = server.set_read_timeout(Some(FAREWELL));
+    let _ = server.set_read_timeout(Some(EXIT_TIMEOUT));
     let _ = server.read(&mut [0]);
 }
 
@@ -99,8 +99,8 @@ impl Drop for Control {
     }
 }
 
-/// Listens for the mount at `target`, on a thread of its own. `None` if the socket cannot be had: the mount works, a remount
-/// will not.
+/// Serves the control socket on a new thread. Returns `None` if the socket cannot be created, in
+/// which case the mount works but cannot be remounted.
 pub fn listen(
     shared: &Arc<Shared>,
     kernel: &Arc<Kernel>,
@@ -110,7 +110,7 @@ pub fn listen(
     let dev = device_of(target)?;
     let directory = directory();
     std::fs::create_dir_all(&directory).ok()?;
-    std::fs::set_permissions(&directory, Permissions::from_mode(0o700)).ok()?; // somebody else's is none
+    std::fs::set_permissions(&directory, Permissions::from_mode(0o700)).ok()?; // fails unless we own it
     let path = directory.join(format!("{dev:x}.sock"));
     let _ = std::fs::remove_file(&path);
     let listener = UnixListener::bind(&path).ok()?;
@@ -146,6 +146,6 @@ fn handle(
             done
         }
     };
-    let said: Said = done.map_err(|refused| (refused.errno as i32, refused.why));
-    write_frame(&mut stream, &said)
+    let response: Response = done.map_err(|refused| (refused.errno as i32, refused.why));
+    write_frame(&mut stream, &response)
 }

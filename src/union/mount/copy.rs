@@ -1,4 +1,5 @@
-//! Copying content from one file to another: by reference where the file system can, else by range, holes staying holes.
+//! Copying file content: by reflink if the file system supports it, otherwise by ranges. Holes are
+//! preserved.
 
 use std::os::fd::{AsRawFd, OwnedFd};
 
@@ -22,11 +23,11 @@ pub fn content(from: &OwnedFd, to: &OwnedFd, size: u64) -> Result<()> {
     if !cloned {
         data(from, to, end)?;
     }
-    // Sets the size where the file ends in a hole, cuts it where a clone was longer.
+    // This extends a file that ends in a hole, and shortens a clone that is too long.
     sys::truncate(to, size)
 }
 
-/// Copies the stretches that hold data.
+/// Copies the ranges that contain data.
 fn data(from: &OwnedFd, to: &OwnedFd, end: libc::off_t) -> Result<()> {
     let mut at = 0;
     while at < end {
@@ -37,14 +38,15 @@ fn data(from: &OwnedFd, to: &OwnedFd, end: libc::off_t) -> Result<()> {
                 (start, lseek(from, start, Whence::SeekHole).map_or(end, |stop| stop.min(end)))
             }
         };
-        stretch(from, to, start, stop)?;
+        copy_range(from, to, start, stop)?;
         at = stop;
     }
     Ok(())
 }
 
-/// Copies one stretch: in the kernel where it can, else through a buffer, leaving out blocks of zeroes.
-fn stretch(from: &OwnedFd, to: &OwnedFd, mut at: libc::off_t, stop: libc::off_t) -> Result<()> {
+/// Copies one range in the kernel if possible, and otherwise through a buffer, skipping zero
+/// blocks.
+fn copy_range(from: &OwnedFd, to: &OwnedFd, mut at: libc::off_t, stop: libc::off_t) -> Result<()> {
     while at < stop {
         let (mut source, mut target) = (at, at);
         let length = usize::try_from(stop - at).map_err(|_| Errno::EFBIG)?;
@@ -55,7 +57,7 @@ fn stretch(from: &OwnedFd, to: &OwnedFd, mut at: libc::off_t, stop: libc::off_t)
             Err(
                 Errno::EXDEV | Errno::EINVAL | Errno::ENOSYS | Errno::EOPNOTSUPP | Errno::EBADF,
             ) => {
-                return by_hand(from, to, at, stop);
+                return copy_buffered(from, to, at, stop);
             }
             Err(e) => return Err(e),
         }
@@ -63,7 +65,12 @@ fn stretch(from: &OwnedFd, to: &OwnedFd, mut at: libc::off_t, stop: libc::off_t)
     Ok(())
 }
 
-fn by_hand(from: &OwnedFd, to: &OwnedFd, mut at: libc::off_t, stop: libc::off_t) -> Result<()> {
+fn copy_buffered(
+    from: &OwnedFd,
+    to: &OwnedFd,
+    mut at: libc::off_t,
+    stop: libc::off_t,
+) -> Result<()> {
     while at < stop {
         let want = usize::try_from(stop - at).unwrap_or(usize::MAX).min(1 << 20);
         let got = sys::read_at(from, at.cast_unsigned(), want)?;

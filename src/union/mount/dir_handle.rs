@@ -1,11 +1,13 @@
-//! Held directories: a handle that keeps leading to the same directory, with a bounded number of them open.
+//! Directory handles, with a limit on the number of open descriptors.
 //!
-//! A union remembers a directory on each branch for every directory that the kernel remembers; a descriptor for each would
-//! soon be more than a process may have. So a handle knows the *way* (the handle above and a name) and the *identity* (device
-//! and inode number), and opens the directory when it is used. At most [`limit`] stay open; beyond that those go that were
-//! not used since they were last looked at. A directory that the union renames is told its new way ([`Held::moved`]); one that
-//! is about to lose its name is pinned ([`Held::keep`]); one that somebody renamed in the branch itself is not where the way
-//! leads any more: `ESTALE`, and it is looked up anew.
+//! The union needs a handle on each branch for every directory that the kernel has cached, which
+//! can exceed the process's descriptor limit. A handle therefore stores its *location* (parent
+//! handle and name) and its *key* (device and inode number), and opens the directory on demand. At
+//! most [`limit`] directories stay open; a clock algorithm closes those not recently used.
+//!
+//! When the union renames a directory, it updates the location ([`Held::moved`]). Before it removes
+//! one, it pins the descriptor ([`Held::keep`]). A directory that was renamed directly in the
+//! branch is no longer at its location, so it gives `ESTALE` and is looked up again.
 
 use parking_lot::Mutex;
 use std::collections::VecDeque;
@@ -25,44 +27,44 @@ pub type Dir = Arc<Held>;
 
 /// A directory of a branch.
 pub struct Held {
-    /// Where it was last known to be; `None` for a branch's top, which is always open.
-    way: Mutex<Option<(Dir, OsString)>>,
-    /// What must be found there; learnt at the first opening where it was not known before.
+    /// Its last known parent and name. `None` for a branch's root, which is always open.
+    location: Mutex<Option<(Dir, OsString)>>,
+    /// The expected key. If it is not known in advance, it is recorded at the first open.
     key: Mutex<Option<Key>>,
     fd: Mutex<Option<Arc<OwnedFd>>>,
-    /// Whether it was used since the keeper last looked at it.
+    /// Whether it was used since the pool last considered closing it.
     used: AtomicBool,
     /// Whether it must stay open.
     pinned: AtomicBool,
-    keeper: Arc<Keeper>,
+    pool: Arc<Pool>,
 }
 
 impl Held {
     /// The top of a branch.
     pub fn top(fd: OwnedFd) -> Dir {
-        static KEEPER: OnceLock<Arc<Keeper>> = OnceLock::new();
+        static POOL: OnceLock<Arc<Pool>> = OnceLock::new();
         let new = || {
-            Arc::new(Keeper { limit: limit(), open: AtomicUsize::new(0), queue: Mutex::default() })
+            Arc::new(Pool { limit: limit(), open: AtomicUsize::new(0), queue: Mutex::default() })
         };
-        let keeper = KEEPER.get_or_init(new).clone();
-        keeper.open.fetch_add(1, Relaxed);
+        let pool = POOL.get_or_init(new).clone();
+        pool.open.fetch_add(1, Relaxed);
         let fd = Mutex::new(Some(Arc::new(fd)));
         let (used, pinned) = (AtomicBool::new(true), AtomicBool::new(true));
-        Arc::new(Self { way: Mutex::new(None), key: Mutex::new(None), fd, used, pinned, keeper })
+        Arc::new(Self { location: Mutex::new(None), key: Mutex::new(None), fd, used, pinned, pool })
     }
 
-    /// The directory `name` in `parent`, which must be the one of this identity when it is opened.
+    /// Returns a handle for `name` in `parent`. Opening it later checks that it has this key.
     pub fn below(parent: &Dir, name: &OsStr, key: Option<Key>) -> Dir {
-        let way = Mutex::new(Some((parent.clone(), name.to_owned())));
+        let location = Mutex::new(Some((parent.clone(), name.to_owned())));
         let (used, pinned) = (AtomicBool::new(true), AtomicBool::new(false));
-        let keeper = parent.keeper.clone();
-        Arc::new(Self { way, key: Mutex::new(key), fd: Mutex::new(None), used, pinned, keeper })
+        let pool = parent.pool.clone();
+        Arc::new(Self { location, key: Mutex::new(key), fd: Mutex::new(None), used, pinned, pool })
     }
 
-    /// The open directory (`O_PATH`).
+    /// Returns the `O_PATH` descriptor, opening it if necessary.
     ///
     /// # Errors
-    /// Of opening it; `ESTALE` if another directory has its place.
+    /// An error from opening, or `ESTALE` if a different directory is now at its location.
     pub fn fd(self: &Arc<Self>) -> Result<Arc<OwnedFd>> {
         self.used.store(true, Relaxed);
         let mut slot = self.fd.lock();
@@ -72,16 +74,16 @@ impl Held {
         let fd = Arc::new(self.open()?);
         *slot = Some(fd.clone());
         drop(slot);
-        self.keeper.opened(self);
+        self.pool.opened(self);
         Ok(fd)
     }
 
     fn open(&self) -> Result<OwnedFd> {
-        let (parent, name) = self.way.lock().clone().ok_or(Errno::ESTALE)?;
+        let (parent, name) = self.location.lock().clone().ok_or(Errno::ESTALE)?;
         let parent = parent.fd()?;
         let fd = match open_at(&parent, &name) {
             Err(Errno::EMFILE) => {
-                self.keeper.make_room();
+                self.pool.free_descriptors();
                 open_at(&parent, &name)?
             }
             opened => opened?,
@@ -102,29 +104,30 @@ impl Held {
         let _ = self.fd();
     }
 
-    /// It is `name` in `parent` from now on.
+    /// Records that the directory is now `name` in `parent`.
     pub fn moved(&self, parent: &Dir, name: &OsStr) {
         self.pinned.store(false, Relaxed);
-        let mut way = self.way.lock();
-        if let Some((known, as_name)) = &*way
+        let mut location = self.location.lock();
+        if let Some((known, as_name)) = &*location
             && Arc::ptr_eq(known, parent)
             && as_name == name
         {
             return;
         }
-        let before = way.replace((parent.clone(), name.to_owned()));
-        drop(way);
+        let before = location.replace((parent.clone(), name.to_owned()));
+        drop(location);
         drop(before);
     }
 
-    /// Closes it if it may be closed and nobody is just using it; whether it may be dropped from the queue.
+    /// Closes the descriptor unless it is pinned or was recently used. Returns true if the handle
+    /// can leave the queue.
     fn rest(&self) -> bool {
         if self.used.swap(false, Relaxed) || self.pinned.load(Relaxed) {
             return false;
         }
         let Some(mut slot) = self.fd.try_lock() else { return false };
         if slot.take().is_some() {
-            self.keeper.open.fetch_sub(1, Relaxed);
+            self.pool.open.fetch_sub(1, Relaxed);
         }
         true
     }
@@ -133,7 +136,7 @@ impl Held {
 impl Drop for Held {
     fn drop(&mut self) {
         if self.fd.get_mut().is_some() {
-            self.keeper.open.fetch_sub(1, Relaxed);
+            self.pool.open.fetch_sub(1, Relaxed);
         }
     }
 }
@@ -147,8 +150,8 @@ fn key_of(fd: &OwnedFd) -> Result<Key> {
     Ok(Key { dev: stat.st_dev, ino: stat.st_ino })
 }
 
-/// Who has opened a directory, in the order in which it is looked at whether it is still used.
-struct Keeper {
+/// The handles with open descriptors, in the order in which they are considered for closing.
+struct Pool {
     limit: usize,
     open: AtomicUsize,
     queue: Mutex<VecDeque<Weak<Held>>>,
@@ -157,14 +160,14 @@ struct Keeper {
 /// Descriptors left for files, devices, and directories that are being read.
 const OTHERS: usize = 512;
 
-/// How many directories are held open at most: three quarters of the descriptors that the process may have.
+/// Returns the maximum number of open directories: about three quarters of the descriptor limit.
 pub fn limit() -> usize {
     let all = getrlimit(Resource::RLIMIT_NOFILE)
         .map_or(1024, |(now, _)| usize::try_from(now).unwrap_or(usize::MAX));
     (all / 4 * 3).saturating_sub(OTHERS).clamp(64, 1 << 18)
 }
 
-impl Keeper {
+impl Pool {
     fn opened(&self, held: &Dir) {
         let open = self.open.fetch_add(1, Relaxed) + 1;
         let mut queue = self.queue.lock();
@@ -178,12 +181,12 @@ impl Keeper {
         }
     }
 
-    /// The process has no descriptors left, whatever the limit says.
-    fn make_room(&self) {
+    /// Closes some directories because the process has run out of descriptors.
+    fn free_descriptors(&self) {
         self.close(self.open.load(Relaxed) / 8 + 1);
     }
 
-    /// Closes `count` directories that were not used lately, if there are as many.
+    /// Closes up to `count` directories that were not recently used.
     fn close(&self, count: usize) {
         let goal = self.open.load(Relaxed).saturating_sub(count);
         let mut looks = 2 * self.queue.lock().len();
@@ -203,14 +206,14 @@ mod tests {
     use super::*;
     use std::fs;
 
-    /// As the keeper does to one that is not used.
+    /// Closes a handle as the pool closes an unused one.
     fn close(held: &Dir) {
         held.rest();
         assert!(held.rest() && held.fd.lock().is_none(), "closed at the second look");
     }
 
     #[test]
-    fn a_closed_directory_is_found_again_by_its_way_and_only_as_itself() {
+    fn a_closed_directory_is_reopened_only_if_its_key_matches() {
         let dir = tempfile::tempdir().unwrap();
         let (at, top) = (dir.path(), Held::top(fs::File::open(dir.path()).unwrap().into()));
         fs::create_dir_all(at.join("a/b")).unwrap();
@@ -223,12 +226,12 @@ mod tests {
         close(&b);
         fs::rename(at.join("a/b"), at.join("a/c")).unwrap();
         fs::create_dir(at.join("a/b")).unwrap();
-        assert_eq!(b.fd().map(drop), Err(Errno::ESTALE), "another has its place");
+        assert_eq!(b.fd().map(drop), Err(Errno::ESTALE), "a different directory is there");
         b.moved(&a, OsStr::new("c"));
-        assert_eq!(key_of(&b.fd().unwrap()).unwrap(), key, "told its new way");
+        assert_eq!(key_of(&b.fd().unwrap()).unwrap(), key, "the new location is used");
         b.keep();
         fs::remove_dir(at.join("a/c")).unwrap();
         b.rest();
-        assert!(!b.rest() && b.fd().is_ok(), "what loses its name stays open");
+        assert!(!b.rest() && b.fd().is_ok(), "a removed directory stays open");
     }
 }

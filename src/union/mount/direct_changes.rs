@@ -1,12 +1,14 @@
-//! What was changed directly in a branch is made visible in the union: the events of the watcher ([`super::watch`]), carried out.
+//! Handles the events of the watcher ([`super::watch`]), so that changes made directly in a branch
+//! become visible in the union.
 
 use std::collections::HashSet;
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::disk_branch::{RealBranch, RealUnion};
+use super::expire::{self, Named};
 use super::shared::Shared;
 use super::watch::{NAMES, REST, Watcher};
 use crate::fuse::Kernel;
@@ -14,14 +16,14 @@ use crate::union::branch::{At, Branch, Errno, Kind};
 use crate::union::{Node, UnionEvent, reserved_names};
 
 impl Watcher {
-    /// Serves events on a thread of its own until the process ends.
+    /// Handles events on a new thread until the process exits.
     pub fn run(&self, shared: &Arc<Shared>, kernel: &Arc<Kernel>) {
         let (watcher, shared, kernel) = (self.clone(), shared.clone(), kernel.clone());
         let serve = move || {
-            hurry();
+            raise_priority();
             let mut buffer = vec![0u8; 64 << 10];
             while let Ok(got) = watcher.read(&mut buffer) {
-                if !watcher.handle_all(&buffer[..got], &shared, &kernel) || got > CROWD {
+                if !watcher.handle_all(&buffer[..got], &shared, &kernel) || got > LARGE_BATCH {
                     std::thread::sleep(REST);
                 }
             }
@@ -38,7 +40,7 @@ impl Watcher {
         }
     }
 
-    /// Handles a batch of events; whether any was somebody else's.
+    /// Handles a batch of events. Returns true if another process caused any of them.
     fn handle_all(&self, mut events: &[u8], shared: &Shared, kernel: &Kernel) -> bool {
         let own = i32::try_from(std::process::id()).unwrap_or(0);
         let mut foreign = false;
@@ -62,7 +64,7 @@ impl Watcher {
             }
             foreign = true;
             shared.union.changed_directly();
-            self.0.poked.store(self.millis() + 1, Relaxed);
+            self.0.last_direct_change.store(self.millis() + 1, Relaxed);
             let same = latest
                 .as_ref()
                 .is_some_and(|(info, seen)| info == &event[METADATA..] && *seen == mask);
@@ -106,24 +108,25 @@ impl Watcher {
     }
 }
 
-/// Bytes of events in one batch from which on more are let gather before the next is read.
-const CROWD: usize = 4096;
+/// After a batch larger than this many bytes, the thread pauses so that more events accumulate.
+const LARGE_BATCH: usize = 4096;
 
-/// Asks the scheduler to run this thread at once when there is something to do: what it has to do is short, and the sooner it
-/// is done the less is stale. As root by a real-time class, else by a short slice.
-fn hurry() {
+/// Raises this thread's scheduling priority, because its work is short and any delay leaves stale
+/// data. Root gets a real-time class, and other users get a short time slice.
+fn raise_priority() {
     let parameter = libc::sched_param { sched_priority: 1 };
     // SAFETY: the parameter outlives the call; 0 is the calling thread.
     if unsafe { libc::sched_setscheduler(0, libc::SCHED_RR, &raw const parameter) } == 0 {
         return;
     }
-    // struct sched_attr of linux/sched/types.h: size, policy, flags, nice, priority, runtime, deadline, period.
+    // struct sched_attr of linux/sched/types.h: size, policy, flags, nice, priority, runtime,
+    // deadline, period.
     let slice_nanos: u64 = 100_000;
     let mut attributes = [0u32; 12];
     attributes[0] = 48;
     (attributes[6], attributes[7]) =
         ((slice_nanos & 0xffff_ffff) as u32, (slice_nanos >> 32) as u32);
-    // SAFETY: 48 bytes as the first word says.
+    // SAFETY: the buffer has the 48 bytes that its first word declares.
     unsafe { libc::syscall(libc::SYS_sched_setattr, 0, attributes.as_ptr(), 0) };
 }
 
@@ -134,10 +137,8 @@ fn u32_at(bytes: &[u8], at: usize) -> u32 {
     bytes.get(at..at + 4).map_or(0, |b| u32::from_ne_bytes(b.try_into().unwrap_or_default()))
 }
 
-/// A name in a directory of the union.
-type Named = (Arc<Node<RealBranch>>, OsString);
-
-/// The directory that a change regroups: one that came or went, one that a whiteout hid or hides, one that was marked opaque.
+/// Returns the directory whose merge an event may have changed: one that was created or removed, or
+/// whose whiteout or opaque marker was.
 fn regrouped(node: &Arc<Node<RealBranch>>, name: &OsStr, mask: u64) -> Option<Named> {
     if mask & NAMES == 0 {
         return None;
@@ -150,8 +151,8 @@ fn regrouped(node: &Arc<Node<RealBranch>>, name: &OsStr, mask: u64) -> Option<Na
     hidden.or_else(dir).map(|name| (node.clone(), name))
 }
 
-/// Directories came, went or were renamed in the branches, or marks: what is merged into the union's directories of these names, and into those
-/// below, may be others now, and so may everything that is found in them.
+/// Merges these directories and their descendants again, and expires all names in them, because
+/// directories or markers have changed in a branch.
 fn regroup(dirs: &[Named], shared: &Shared, kernel: &Kernel) {
     let union = &shared.union;
     let nodes = union.nodes();
@@ -171,9 +172,9 @@ fn regroup(dirs: &[Named], shared: &Shared, kernel: &Kernel) {
     let inside = |node: &Arc<Node<RealBranch>>| {
         std::iter::successors(Some(node.clone()), up).any(|node| tops.contains(&node.ino))
     };
-    let mut within: Vec<_> = nodes.iter().filter(|node| inside(node)).collect();
+    let mut within: Vec<_> = nodes.iter().filter(|node| inside(node)).cloned().collect();
     within.sort_by_cached_key(|n| n.path().len());
-    // From the top down, as what is merged into a directory depends on what is merged into the one above.
+    // Parents first, because a directory's merge depends on its parent's.
     for node in within.iter().filter(|n| n.kind == Kind::Dir) {
         if let Some((parent, name)) = node.name()
             && let Ok((found, _)) = union.lookup(&parent, &name)
@@ -181,19 +182,16 @@ fn regroup(dirs: &[Named], shared: &Shared, kernel: &Kernel) {
             union.forget(found.ino, 1);
         }
     }
-    for node in &within {
-        let names = node.state.read().names.clone();
-        names.iter().for_each(|(parent, name)| kernel.expire(parent.ino, name));
-        if node.kind == Kind::Dir {
-            node.listing.lock().take();
-            kernel.refresh(node.ino);
-        }
+    expire::nodes(union, kernel, &within);
+    for dir in within.iter().filter(|node| node.kind == Kind::Dir) {
+        dir.listing.lock().take();
+        kernel.refresh(dir.ino);
     }
     let within: HashSet<u64> = within.iter().map(|node| node.ino).collect();
     shared.expire_absent(kernel, |parent| within.contains(&parent));
 }
 
-/// Somebody changed `name` in one of the branches of `node`.
+/// Handles a direct change to `name` in one of the branch directories of `node`.
 fn changed(
     node: &Arc<Node<RealBranch>>,
     name: &OsStr,
@@ -209,23 +207,30 @@ fn changed(
     if reserved_names::is_reserved(name) {
         return;
     }
+    let mut is_known = false;
     for place in node.places().iter() {
         if let Ok(stat) = place.member.branch.stat(At::Name(&place.dir, name))
             && let Some(child) = shared.union.node_of(stat.key)
         {
             child.default_acl.store(0, Relaxed);
             kernel.refresh(child.ino);
+            is_known = true;
         }
     }
-    kernel.expire(node.ino, name);
+    if kernel.can_expire() || !is_known {
+        kernel.expire(node.ino, name);
+    } else if mask & NAMES != 0 {
+        // The name may still refer to the same node, and something may be mounted on it.
+        expire::names(&shared.union, kernel, &[(node.clone(), name.to_owned())]);
+    }
     if mask & NAMES != 0 {
         node.listing.lock().take();
         kernel.refresh(node.ino);
     }
-    shared.union.tell_direct(node, name);
+    shared.union.emit_direct_change(node, name);
 }
 
-/// Events were lost: everything that the kernel remembers may be wrong.
+/// Invalidates all of the kernel's caches, because events were lost.
 fn forget_everything(shared: &Shared, kernel: &Kernel) {
     shared.union.changed_directly();
     shared.expire_all(kernel);
@@ -234,7 +239,7 @@ fn forget_everything(shared: &Shared, kernel: &Kernel) {
 
 impl RealUnion {
     /// Reports a direct change.
-    fn tell_direct(&self, node: &Node<RealBranch>, name: &OsStr) {
-        self.tell(|| UnionEvent::ChangedDirectly { at: self.at.clone(), path: node.path_of(name) });
+    fn emit_direct_change(&self, node: &Node<RealBranch>, name: &OsStr) {
+        self.emit(|| UnionEvent::ChangedDirectly { at: self.at.clone(), path: node.path_of(name) });
     }
 }

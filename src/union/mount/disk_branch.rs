@@ -1,7 +1,7 @@
-//! A real directory as a [`Branch`]: held directories (`O_PATH`), and the system calls that end in `at`.
+//! A real directory as a [`Branch`], using `O_PATH` handles and the `*at` system calls.
 //!
-//! No path longer than one name is ever resolved, and no symbolic link followed, so nothing that happens in a branch can
-//! lead out of it.
+//! Each call resolves only one path component and does not follow symbolic links, so nothing in a
+//! branch can lead outside it.
 
 use std::ffi::{OsStr, OsString};
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd};
@@ -20,6 +20,7 @@ use nix::sys::uio::{pread, pwrite};
 use nix::unistd::{Gid, Uid, UnlinkatFlags, fchownat, linkat, symlinkat, unlinkat};
 
 use super::dir_handle::{Dir, Held};
+use super::masks::Masks;
 use crate::sys::{self, Of};
 use crate::union::branch::{
     At, Branch, Change, Entry, Errno, Key, Kind, Replace, Result, SetTime, Space, Stat, Time,
@@ -31,13 +32,14 @@ pub type RealUnion = crate::union::Union<RealBranch>;
 /// A branch in the file system.
 pub struct RealBranch {
     root: Dir,
+    masks: Masks,
 }
 
 impl RealBranch {
-    /// Holds a directory.
+    /// Opens a directory as a branch.
     pub fn open(path: &OsStr) -> Result<Self> {
         let root = sys::open_at(AT_FDCWD, path, libc::O_PATH | libc::O_DIRECTORY, 0)?;
-        Ok(Self { root: Held::top(root) })
+        Ok(Self { root: Held::top(root), masks: Masks::default() })
     }
 }
 
@@ -69,8 +71,8 @@ fn spec(time: SetTime) -> TimeSpec {
     }
 }
 
-/// Runs `f` with a directory descriptor and a name in it, as the `at` calls take them; a directory itself is `.` in itself, a
-/// file has no name.
+/// Runs `f` with a descriptor and a name for an `*at` call. A directory has the name `.`, and an
+/// open file has the empty name.
 fn with_at<T>(
     at: At<'_, RealBranch>,
     f: impl FnOnce(BorrowedFd<'_>, &OsStr) -> Result<T>,
@@ -82,7 +84,7 @@ fn with_at<T>(
     }
 }
 
-/// Runs `f` with what has the extended attributes.
+/// Runs `f` with the target of an extended-attribute call.
 fn with_xattrs<T>(at: At<'_, RealBranch>, f: impl FnOnce(Of<'_>) -> Result<T>) -> Result<T> {
     match at {
         At::File(file) => f(Of::File(file.as_fd())),
@@ -99,13 +101,13 @@ impl Branch for RealBranch {
     }
 
     fn dir(&self, at: &Self::Dir, name: &OsStr) -> Result<Self::Dir> {
-        let dir = Held::below(at, name, None);
+        let dir = self.masks.replacement(at, name).unwrap_or_else(|| Held::below(at, name, None));
         dir.fd()?;
         Ok(dir)
     }
 
     fn known_dir(&self, at: &Self::Dir, name: &OsStr, key: Key) -> Result<Self::Dir> {
-        Ok(Held::below(at, name, Some(key)))
+        Ok(self.masks.replacement(at, name).unwrap_or_else(|| Held::below(at, name, Some(key))))
     }
 
     fn keep(&self, dir: &Self::Dir) {
@@ -118,11 +120,18 @@ impl Branch for RealBranch {
 
     fn stat(&self, at: At<'_, Self>) -> Result<Stat> {
         let stat = match at {
-            At::Name(dir, name) => fstatat(dir.fd()?, name, AtFlags::AT_SYMLINK_NOFOLLOW)?,
+            At::Name(dir, name) => match self.masks.replacement(dir, name) {
+                Some(empty) => fstat(empty.fd()?)?,
+                None => fstatat(dir.fd()?, name, AtFlags::AT_SYMLINK_NOFOLLOW)?,
+            },
             At::Dir(dir) => fstat(dir.fd()?)?,
             At::File(file) => fstat(file)?,
         };
-        Ok(stat_of(&stat))
+        let mut stat = stat_of(&stat);
+        if stat.nlink == 0 && self.masks.is_replacement(stat.key) {
+            stat.nlink = 2;
+        }
+        Ok(stat)
     }
 
     fn list(&self, dir: &Self::Dir, each: &mut dyn FnMut(Entry<'_>)) -> Result<()> {
@@ -200,7 +209,7 @@ impl Branch for RealBranch {
         let rename = |flags| renameat2(&from, name, &to, new, flags);
         match replace {
             Replace::Yes => rename(RenameFlags::empty()),
-            // File systems without flags (some FUSE): the name is free as far as we looked.
+            // Some FUSE file systems have no rename flags. The caller has checked the name.
             Replace::No => match rename(RenameFlags::RENAME_NOREPLACE) {
                 Err(Errno::EINVAL) => rename(RenameFlags::empty()),
                 renamed => renamed,
@@ -271,7 +280,7 @@ impl Branch for RealBranch {
     fn read(file: &Self::File, buffer: &mut [u8], offset: u64) -> Result<usize> {
         let at = libc::off_t::try_from(offset).map_err(|_| Errno::EINVAL)?;
         loop {
-            // A regular file gives less than was asked for at its end alone.
+            // A read from a regular file is short only at the end of the file.
             match pread(file, buffer, at) {
                 Err(Errno::EINTR) => {}
                 read => return read,
@@ -292,6 +301,10 @@ impl Branch for RealBranch {
             }
         }
         Ok(put)
+    }
+
+    fn mask(&self, path: &str) -> Result<()> {
+        self.masks.add(Path::new(path))
     }
 
     fn space(&self) -> Result<Space> {

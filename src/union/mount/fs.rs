@@ -1,16 +1,16 @@
-//! FUSE requests to operations of the union, one to one; nothing is decided here but what the kernel may remember.
-//! Contents are in [`super::contents`], directories in [`super::listing`].
+//! Translates FUSE requests into union operations, and decides what the kernel may cache. File
+//! content is handled in `read_write`, and directories in `listing`.
 //!
-//! **Opens never leave the kernel.** Where the first branch is writable, no branch asks for copy-up at open, and the kernel can,
-//! `open` and `opendir` are answered with `ENOSYS` once: from then on an open costs nothing, and reading a file whose
-//! pages are cached makes no request at all. It is right because the union needs no handle: a file is reached by its
-//! number, and what has lost its name is held until the kernel forgets it.
+//! **Opens stay in the kernel.** If the first branch is writable, no option needs to see opens, and
+//! the kernel supports it, `open` and `opendir` are answered once with `ENOSYS`. After that an open
+//! costs nothing, and reading a cached file needs no request. The union needs no file handles: it
+//! finds a file by its inode number, and keeps an unlinked file until the kernel forgets it.
 //!
-//! **What the kernel remembers.** With `udba=none` and `udba=notify` names and attributes are remembered for an hour, missing
-//! names too (the watcher corrects them); with `udba=reval` for no time at all.
+//! **Cache timeouts.** With `udba=none` and `udba=notify`, the kernel caches names, missing names
+//! and attributes for an hour, and the watcher invalidates them. With `udba=reval` it caches none.
 
 use std::ffi::OsStr;
-use std::os::fd::AsRawFd;
+use std::os::fd::{AsRawFd, OwnedFd};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -28,6 +28,7 @@ use super::attributes::{Writer, absent, attr, caller, fail, real_rdev, request_t
 use super::disk_branch::{RealBranch, RealUnion};
 use super::kernel_cache::{self, Corrections};
 use super::open_and_sync;
+use super::passthrough::{CACHED, PASSED};
 use super::shared::{LONG, Shared};
 use super::watch::Of;
 use crate::fuse::{Kernel, reply_empty, reply_xattr};
@@ -38,21 +39,21 @@ use crate::union::file::Outsider;
 use crate::union::rename::Side;
 use crate::union::reserved_names::NAME_MAX;
 
-/// The file system as fuser sees it.
+/// The FUSE file system.
 #[derive(Clone)]
 pub struct UnionFs {
     pub(super) shared: Arc<Shared>,
     pub(super) corrections: Corrections,
     pub(super) kernel: Arc<Kernel>,
-    /// Whether files that are being made are written straight through.
+    /// Whether newly created files bypass the page cache (`direct_create`).
     pub(super) direct: bool,
 }
 
-/// The kernel's limit of one request here: 256 KiB, so that what is copied through stays in a processor's own cache. Measured:
-/// 1 MiB and 128 KiB are slower.
+/// The maximum size of a request. At 256 KiB the copied data stays in the CPU cache; both 1 MiB and
+/// 128 KiB were measured to be slower.
 const MAX_WRITE: u32 = 1 << 18;
 
-/// What is to be written where; with `strip` the set-id bits are taken away first, as this writer has it.
+/// A write request. If `strip` is set, the set-id bits are first cleared for that writer.
 pub(super) struct Write<'a> {
     pub fh: FileHandle,
     pub data: &'a [u8],
@@ -60,7 +61,7 @@ pub(super) struct Write<'a> {
     pub strip: Option<Writer>,
 }
 
-/// What is to be copied from one file to another, and whether the set-id bits of that are taken away first.
+/// A `copy_file_range` request. If `strip` is set, the target's set-id bits are cleared first.
 pub(super) struct Range {
     pub from: u64,
     pub to: u64,
@@ -69,7 +70,7 @@ pub(super) struct Range {
 }
 
 impl UnionFs {
-    /// Over a union, with a line to the kernel's side of the mount.
+    /// Creates the file system for a union and its connection to the kernel.
     pub fn new(shared: &Arc<Shared>, kernel: &Arc<Kernel>) -> Self {
         let (corrections, kernel) = (Corrections::start(kernel.clone()), kernel.clone());
         Self { shared: shared.clone(), corrections, kernel, direct: false }
@@ -104,7 +105,8 @@ impl UnionFs {
         self.union().make(&self.node(parent)?, name, new, &caller(req, umask))
     }
 
-    /// Runs `job` here, or on a thread of its own if it begins with the copy-up of a big file: nobody else waits for that.
+    /// Runs `job`, on a new thread if it must first copy up a large file, so that it does not block
+    /// other requests.
     pub(super) fn aside(&self, node: &Arc<Node<RealBranch>>, job: impl FnOnce() + Send + 'static) {
         if !self.is_long(node) {
             return job();
@@ -112,7 +114,7 @@ impl UnionFs {
         std::thread::spawn(job);
     }
 
-    /// Answers a change of one object that needs no more than its node, aside if it is long.
+    /// Changes one object and replies, on a new thread if that needs a long copy-up.
     fn change(
         &self,
         ino: INodeNo,
@@ -125,6 +127,37 @@ impl UnionFs {
         };
         let (fs, held) = (self.clone(), node.clone());
         self.aside(&node, move || Self::empty(reply, change(&fs, &held)));
+    }
+
+    fn reply_opened(&self, node: &Arc<Node<RealBranch>>, write: bool, reply: ReplyOpen) {
+        let (passthrough, watcher) =
+            (self.shared.passthrough.as_ref(), self.shared.watcher.as_ref());
+        let register = |file: &OwnedFd| reply.open_backing(file);
+        if let Some(id) =
+            passthrough.and_then(|p| p.open(self.union(), watcher, node, write, register))
+        {
+            return reply.opened_passthrough(PASSED, FopenFlags::FOPEN_NOFLUSH, &id);
+        }
+        // An earlier passthrough write would have left the cached pages stale.
+        let may_be_stale = passthrough.is_some() && node.state.read().top.writable();
+        let mut flags = FopenFlags::FOPEN_NOFLUSH;
+        flags.set(FopenFlags::FOPEN_KEEP_CACHE, !may_be_stale && !self.shared.looks_again());
+        reply.opened(CACHED, flags);
+    }
+
+    fn reply_created(&self, node: &Arc<Node<RealBranch>>, stat: &Stat, reply: ReplyCreate) {
+        let (ttl, attr) = (self.shared.ttl(), attr(node.ino, stat));
+        let (passthrough, watcher) =
+            (self.shared.passthrough.as_ref(), self.shared.watcher.as_ref());
+        let register = |file: &OwnedFd| reply.open_backing(file);
+        if let Some(id) =
+            passthrough.and_then(|p| p.open(self.union(), watcher, node, true, register))
+        {
+            let flags = FopenFlags::FOPEN_NOFLUSH;
+            return reply.created_passthrough(&ttl, &attr, Generation(0), PASSED, flags, &id);
+        }
+        let (handle, flags) = kernel_cache::made(self.direct && passthrough.is_none());
+        reply.created(&ttl, &attr, Generation(0), handle, flags);
     }
 
     fn empty(reply: ReplyEmpty, done: Result<()>) {
@@ -148,7 +181,7 @@ impl Filesystem for UnionFs {
                 InitFlags::FUSE_EXPLICIT_INVAL_DATA
             },
         ];
-        // A listing with attributes would replace what is remembered of a rr branch.
+        // READDIRPLUS would overwrite the cached attributes of an `rr` branch.
         if self.union().members().iter().all(|member| !member.never_changes()) {
             wanted.extend([InitFlags::FUSE_DO_READDIRPLUS, InitFlags::FUSE_READDIRPLUS_AUTO]);
         }
@@ -163,7 +196,12 @@ impl Filesystem for UnionFs {
                 self.shared.no_open.store(false, Relaxed);
             }
         }
-        self.direct = config.add_capabilities(InitFlags::FUSE_DIRECT_IO_ALLOW_MMAP).is_ok();
+        self.kernel.note_capabilities(config);
+        self.direct = self.shared.direct_create
+            && config.add_capabilities(InitFlags::FUSE_DIRECT_IO_ALLOW_MMAP).is_ok();
+        if let Some(passthrough) = &self.shared.passthrough {
+            passthrough.request(config, self.union());
+        }
         let _ = config.set_max_write(MAX_WRITE);
         let _ = config.set_max_background(64);
         Ok(())
@@ -189,6 +227,8 @@ impl Filesystem for UnionFs {
             Ok(found)
         });
         match looked {
+            // Such a kernel would evict a negative entry that has become a mount point.
+            Err(Errno::ENOENT) if !self.kernel.can_expire() => reply.error(FuseErrno::ENOENT),
             Err(Errno::ENOENT) => match self.shared.absent_ttl(parent.0, name) {
                 Duration::ZERO => reply.error(FuseErrno::ENOENT),
                 ttl => reply.entry(&ttl, &absent(), Generation(0)),
@@ -308,16 +348,7 @@ impl Filesystem for UnionFs {
         reply: ReplyCreate,
     ) {
         match self.make(req, parent, name, New::File(mode & 0o7777), umask) {
-            Ok((node, stat)) => {
-                let (handle, flags) = kernel_cache::made(self.direct);
-                reply.created(
-                    &self.shared.ttl(),
-                    &attr(node.ino, &stat),
-                    Generation(0),
-                    handle,
-                    flags,
-                );
-            }
+            Ok((node, stat)) => self.reply_created(&node, &stat, reply),
             Err(e) => reply.error(fail(e)),
         }
     }
@@ -373,16 +404,34 @@ impl Filesystem for UnionFs {
         if self.shared.no_open.load(Relaxed) {
             return reply.error(FuseErrno::ENOSYS);
         }
-        let keep = if self.shared.looks_again() {
-            FopenFlags::empty()
-        } else {
-            FopenFlags::FOPEN_KEEP_CACHE
-        };
-        match self.node(ino).and_then(|node| open_and_sync::may_open(self.union(), &node, flags.0))
-        {
-            Ok(()) => reply.opened(FileHandle(0), FopenFlags::FOPEN_NOFLUSH | keep),
+        let allowed = |node| open_and_sync::may_open(self.union(), &node, flags.0).map(|()| node);
+        match self.node(ino).and_then(allowed) {
+            Ok(node) => {
+                self.reply_opened(&node, flags.0 & libc::O_ACCMODE != libc::O_RDONLY, reply)
+            }
             Err(e) => reply.error(fail(e)),
         }
+    }
+
+    fn release(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        _flags: OpenFlags,
+        _lock_owner: Option<LockOwner>,
+        _flush: bool,
+        reply: ReplyEmpty,
+    ) {
+        if self
+            .shared
+            .passthrough
+            .as_ref()
+            .is_some_and(|p| p.close(self.union(), self.shared.watcher.as_ref(), ino.0))
+        {
+            self.corrections.refresh(ino.0);
+        }
+        reply.ok();
     }
 
     fn read(
@@ -413,7 +462,7 @@ impl Filesystem for UnionFs {
     ) {
         let strip =
             write_flags.contains(WriteFlags::FUSE_WRITE_KILL_SUIDGID).then(|| Writer::of(req));
-        // A page that was changed through a map is written through any handle that is at hand.
+        // The kernel writes back a mapped page through any open handle, so ignore the handle.
         let fh =
             if write_flags.contains(WriteFlags::FUSE_WRITE_CACHE) { FileHandle(0) } else { fh };
         self.write_content(ino, Write { fh, data, offset, strip }, reply);
@@ -444,11 +493,13 @@ impl Filesystem for UnionFs {
         Self::empty(reply, self.node(ino).and_then(|node| open_and_sync::sync_dir(&node)));
     }
 
-    fn opendir(&self, _req: &Request, _ino: INodeNo, _flags: OpenFlags, reply: ReplyOpen) {
+    fn opendir(&self, _req: &Request, ino: INodeNo, _flags: OpenFlags, reply: ReplyOpen) {
         if self.shared.no_opendir {
-            reply.error(FuseErrno::ENOSYS);
-        } else {
-            reply.opened(FileHandle(0), FopenFlags::empty());
+            return reply.error(FuseErrno::ENOSYS);
+        }
+        match self.node(ino).and_then(|node| self.union().copy_on_open(&node)) {
+            Ok(()) => reply.opened(FileHandle(0), FopenFlags::empty()),
+            Err(e) => reply.error(fail(e)),
         }
     }
 

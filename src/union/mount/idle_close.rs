@@ -1,4 +1,4 @@
-//! Closing files that were written, when they rest: a thread that sleeps while nothing is open for writing.
+//! A thread that closes written files once they are idle. It sleeps while no file is being written.
 
 use std::sync::{Arc, OnceLock};
 use std::thread::{self, Thread};
@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use super::shared::Shared;
 
-/// How often it is looked whether a file is still being written: it is closed one to two such spans after the last write.
+/// The polling interval. A file is closed one to two intervals after its last write.
 const SPAN: Duration = Duration::from_millis(50);
 
-/// The thread that closes, to be woken when a file below is opened for writing.
+/// The closing thread, which must be unparked when a branch file is opened for writing.
 pub type Closer = Arc<OnceLock<Thread>>;
 
-/// Serves on a thread of its own until the process ends.
+/// Starts the thread, which runs until the process exits.
 pub fn run(closer: &Closer, shared: &Arc<Shared>) {
     let shared = shared.clone();
     let serve = move || {

@@ -1,19 +1,21 @@
-//! What the kernel caches, corrected on a thread of its own: a page that is being filled is locked until we have answered, so
-//! the threads that answer must not wait for it.
+//! Invalidates the kernel's caches from a separate thread. A page that is being filled stays locked
+//! until we reply, so the threads that serve requests must not wait for it.
 //!
-//! **Files that are being made** are written straight through (`FOPEN_DIRECT_IO`): the content is copied once less, and the
-//! kernel does not ask for `security.capability` before the first write. What others read of such a file, or map, is
-//! cached as ever; so when the kernel may hold pages of it ([`Node::paged`]), a write is answered only after the pages that
-//! it changed were thrown out.
+//! **New files with `direct_create`** are written with `FOPEN_DIRECT_IO`. This saves one copy of
+//! the data, and the `security.capability` request before the first write. Other readers and
+//! mappings still use the page cache. If the kernel may have cached pages of such a file
+//! ([`Node::paged`]), a write is answered only after the changed pages have been invalidated.
 //!
-//! **Opens.** That `open` needs no answer the kernel learns at the first one, and until then it tells of each close. So who
-//! has mounted opens a file that is not there ([`learn`]), whose look-up and open [`super::fs`] answers for this once.
+//! **Opens.** The kernel learns at the first `open` that opens need no request, and reports every
+//! close until then. The mounting process therefore opens a fake file ([`learn`]), which
+//! [`super::fs`] serves for this purpose.
 //!
-//! **Listings.** A read costs the kernel its knowledge of the time of access, so the next `stat` of that object is a
-//! request. Where this happened to many objects of one directory the kernel is made to forget the directory's listing:
-//! the next reader of the directory gets the attributes along with the names, a few hundred in one request. The same
-//! where listed names are looked up one by one, while their reader is still at it.
+//! **Listings.** A read invalidates the cached access time, so the next `stat` of that object is a
+//! request. When this has happened to many entries of a directory, its cached listing is
+//! invalidated. The next reader then gets a few hundred entries with their attributes per request.
+//! The same is done when listed names are being looked up one by one.
 
+use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::{Relaxed, SeqCst};
@@ -25,28 +27,29 @@ use super::disk_branch::RealBranch;
 use crate::fuse::Kernel;
 use crate::union::Node;
 
-/// The handle of a file that is written straight through. Any other handle is 0: opens are answered in the kernel.
+/// The handle of a file that bypasses the page cache. Cached files have handle 0.
 pub const DIRECT: FileHandle = FileHandle(1);
 
-/// The file that is opened to learn that opens need no answer; a reserved name, so nobody else's.
+/// The fake file that [`learn`] opens. Its name is reserved, so it cannot clash with a real one.
 pub const PROBE: &str = ".wh..wh.open";
-/// Its number: no node has it.
+/// The fake file's inode number, which no node has.
 pub const PROBE_INO: u64 = u64::MAX - 1;
 
-/// Lets the kernel learn that opens need no answer. An error means that they do, and does not matter.
+/// Lets the kernel learn that opens need no request. An error only means that they do need one.
 pub fn learn(target: &Path) {
     let _ = std::fs::File::open(target.join(PROBE));
 }
 
-/// How many objects of a directory are asked for singly before its listing is thrown out.
+/// The number of single requests for a directory's entries after which its listing is invalidated.
 const SINGLY: u32 = 16;
 
 enum Job {
     Refresh(u64),
+    Expire(u64, OsString),
     Pages { ino: u64, offset: u64, length: u32, reply: ReplyWrite },
 }
 
-/// The line to the thread that corrects; the thread ends with the last clone.
+/// The queue to the invalidating thread, which exits when the last clone is dropped.
 #[derive(Clone)]
 pub struct Corrections {
     jobs: Sender<Job>,
@@ -61,7 +64,7 @@ impl Corrections {
         Self { jobs }
     }
 
-    /// An object of this directory was asked for singly, or will have to be.
+    /// Records that an entry of this directory was, or will be, requested on its own.
     pub fn singly(&self, dir: &Node<RealBranch>) {
         let listed = || dir.listing.lock().is_some();
         if dir.singly.fetch_add(1, Relaxed) + 1 == SINGLY && listed() {
@@ -69,14 +72,24 @@ impl Corrections {
         }
     }
 
-    /// As [`Corrections::singly`], for the directory around an object.
+    /// Calls [`Corrections::singly`] for an object's parent directory.
     pub fn singly_around(&self, node: &Node<RealBranch>) {
         if let Some((dir, _)) = node.state.read().names.first() {
             self.singly(dir);
         }
     }
 
-    /// Answers a write through a handle.
+    /// Invalidates an object's attributes and content.
+    pub(super) fn refresh(&self, ino: u64) {
+        let _ = self.jobs.send(Job::Refresh(ino));
+    }
+
+    /// Expires a name.
+    pub(super) fn expire(&self, parent: u64, name: &OsStr) {
+        let _ = self.jobs.send(Job::Expire(parent, name.to_owned()));
+    }
+
+    /// Replies to a write, after invalidating cached pages if the write bypassed them.
     pub fn written(
         &self,
         node: &Node<RealBranch>,
@@ -93,8 +106,8 @@ impl Corrections {
     }
 }
 
-/// To be called before content is read or written for a request: notes that the kernel will keep pages, unless the request
-/// comes from a read or write straight through. Only such a read names the owner of its locks.
+/// Records that the kernel will cache pages of the file, unless the request is direct I/O. Call it
+/// before reading or writing. A direct read is recognised by its lock owner.
 pub fn note_pages(
     node: &Node<RealBranch>,
     handle: FileHandle,
@@ -107,12 +120,12 @@ pub fn note_pages(
     }
 }
 
-/// The listing of a directory is being read from its beginning.
+/// Records that a directory is being read from the start.
 pub fn listed(dir: &Node<RealBranch>) {
     dir.singly.store(0, Relaxed);
 }
 
-/// Handle and flags of a file that was just made.
+/// Returns the handle and open flags for a newly created file.
 pub fn made(direct: bool) -> (FileHandle, FopenFlags) {
     let flags = FopenFlags::FOPEN_KEEP_CACHE | FopenFlags::FOPEN_NOFLUSH;
     if direct { (DIRECT, flags | FopenFlags::FOPEN_DIRECT_IO) } else { (FileHandle(0), flags) }
@@ -122,6 +135,7 @@ fn serve(todo: &Receiver<Job>, kernel: &Kernel) {
     for job in todo {
         match job {
             Job::Refresh(ino) => kernel.refresh(ino),
+            Job::Expire(parent, name) => kernel.expire(parent, &name),
             Job::Pages { ino, offset, length, reply } => {
                 kernel.drop_pages(ino, offset, u64::from(length));
                 reply.written(length);

@@ -1,4 +1,4 @@
-//! Reading a directory: the merged listing as the kernel takes it, with or without attributes.
+//! Serves READDIR and READDIRPLUS from the merged listing.
 
 use std::ffi::OsStr;
 use std::time::Duration;
@@ -15,14 +15,14 @@ use crate::union::Node;
 use crate::union::branch::{Kind, Result};
 use crate::union::merged_listing::FIRST_COOKIE;
 
-/// From how many names on a directory is large: its reader gets the attributes of the first [`SAMPLE`] names at first, if they are
-/// files. Who looks at any of them is given those of the further names too, which the kernel asks for then; who wants names alone
-/// is not made to wait for what he does not look at, nor for the watcher to watch all of it.
+/// A directory with more names than this is large. Its first reply has attributes for at most
+/// [`SAMPLE`] files. If the reader uses them, the kernel requests attributes for the remaining
+/// names too. A reader that only wants names does not pay for attributes or for watching them.
 const LARGE: usize = 500;
 const SAMPLE: usize = 4;
 
 impl UnionFs {
-    /// Reading a directory from its beginning: the directory around it loses the time of access of this one.
+    /// Records a read from the start, which invalidates the directory's cached access time.
     fn begin(&self, dir: &Node<RealBranch>, offset: u64) {
         if offset == 0 {
             kernel_cache::listed(dir);
@@ -40,7 +40,7 @@ impl UnionFs {
         let node = self.node(ino)?;
         self.shared.watch(&node, Of::Names);
         self.begin(&node, offset);
-        let told = self.shared.is_told();
+        let watched = self.shared.is_watching();
         let up = node.name().map_or(1, |(parent, _)| parent.ino);
         let dots = [(1, ino.0, "."), (2, up, "..")];
         for (cookie, number, name) in dots {
@@ -48,8 +48,11 @@ impl UnionFs {
                 return Ok(());
             }
         }
-        let listing =
-            self.union().listing(&node, if offset <= FIRST_COOKIE { 0 } else { offset }, told)?;
+        let listing = self.union().listing(
+            &node,
+            if offset <= FIRST_COOKIE { 0 } else { offset },
+            watched,
+        )?;
         for item in listing.after(offset) {
             let kind = file_type(item.kind().map_or(0, Kind::bits));
             if add(item.ino, item.cookie, kind, listing.name(item)) {
@@ -59,7 +62,7 @@ impl UnionFs {
         Ok(())
     }
 
-    /// The same with the attributes of each name, which the kernel remembers with it.
+    /// Fills one reply like `fill`, and adds each entry's attributes for the kernel to cache.
     pub(super) fn fill_plus(
         &self,
         ino: INodeNo,
@@ -70,7 +73,7 @@ impl UnionFs {
         self.shared.watch(&node, Of::Names);
         self.begin(&node, offset);
         let ttl = self.shared.ttl();
-        let told = self.shared.is_told();
+        let watched = self.shared.is_watching();
         let up = node.name().map_or(1, |(parent, _)| parent.ino);
         for (cookie, number, name) in [(1, ino.0, "."), (2, up, "..")] {
             let dot = FileAttr { ino: INodeNo(number), kind: FileType::Directory, ..absent() };
@@ -80,8 +83,11 @@ impl UnionFs {
                 return Ok(());
             }
         }
-        let listing =
-            self.union().listing(&node, if offset <= FIRST_COOKIE { 0 } else { offset }, told)?;
+        let listing = self.union().listing(
+            &node,
+            if offset <= FIRST_COOKIE { 0 } else { offset },
+            watched,
+        )?;
         let sample = offset == 0 && listing.items().len() > LARGE;
         if !sample {
             self.shared.watch(&node, Of::Children);
@@ -94,7 +100,8 @@ impl UnionFs {
                     break;
                 }
             }
-            let Ok((child, stat)) = self.union().lookup_listed(&node, &listing, item, told) else {
+            let Ok((child, stat)) = self.union().lookup_listed(&node, &listing, item, watched)
+            else {
                 continue;
             };
             if reply.add(

@@ -1,4 +1,4 @@
-//! System calls on open files below that are neither reading nor writing.
+//! Operations on open branch files other than reading and writing.
 
 use std::os::fd::OwnedFd;
 use std::sync::Arc;
@@ -8,17 +8,18 @@ use crate::sys;
 use crate::union::Node;
 use crate::union::branch::{Errno, Kind, Result};
 
-/// Whether an object may be opened with these flags: for writing only where a writable branch is at or above.
+/// Checks that an object may be opened with these flags. Writing needs a writable branch at or
+/// above it. If its branch has `+coo_reg`, `+coo_all` or `+moo`, the object is copied up now.
 pub fn may_open(union: &RealUnion, node: &Arc<Node<RealBranch>>, flags: i32) -> Result<()> {
     let top = node.state.read().top.clone();
     let write = flags & libc::O_ACCMODE != libc::O_RDONLY;
     if write && !union.members().iter().any(|m| m.index() <= top.index() && m.writable()) {
         return Err(Errno::EROFS);
     }
-    Ok(())
+    union.copy_on_open(node)
 }
 
-/// Brings content to the disk.
+/// Flushes a file to disk.
 pub fn sync(union: &RealUnion, node: &Arc<Node<RealBranch>>, data_only: bool) -> Result<()> {
     if node.kind != Kind::File {
         return Ok(());
@@ -26,7 +27,7 @@ pub fn sync(union: &RealUnion, node: &Arc<Node<RealBranch>>, data_only: bool) ->
     sys::sync(&*union.opened(node, false)?, data_only)
 }
 
-/// Brings the names of a directory to the disk, on the branches that are written to.
+/// Flushes a directory to disk on each writable branch.
 pub fn sync_dir(node: &Node<RealBranch>) -> Result<()> {
     for place in node.places().iter().filter(|p| p.member.writable()) {
         let dir = sys::open_at(place.dir.fd()?, ".", libc::O_RDONLY | libc::O_DIRECTORY, 0)?;

@@ -1,8 +1,8 @@
-//! Contents: reading, writing, copying a range of one file into another.
+//! File content: read, write and `copy_file_range`.
 //!
-//! What begins with the copy-up of a big file goes on on a thread of its own, so that nobody else waits for it. Who writes
-//! without being root takes the set-id bits away; the kernel, which leaves that to us, is told before the answer, as it
-//! remembers the mode.
+//! A request that must first copy up a large file continues on a new thread, so that it does not
+//! block others. A write by an ordinary user clears the set-id bits. The kernel leaves that to us
+//! but caches the mode, so its attributes are invalidated before the reply.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use super::{kernel_cache, open_and_sync};
 use crate::union::Node;
 use crate::union::branch::Result;
 
-/// From how many bytes on a copy-up is made on a thread of its own.
+/// A copy-up of at least this many bytes runs on a new thread.
 const LONG_COPY: u64 = 1 << 20;
 
 thread_local! {
@@ -29,7 +29,7 @@ impl UnionFs {
         self.union().to_copy(node) >= LONG_COPY
     }
 
-    /// Takes the set-id bits of a file away as a write by an ordinary user does.
+    /// Clears a file's set-id bits as a write by an ordinary user does.
     pub(super) fn strip(&self, node: &Arc<Node<RealBranch>>, writer: Writer) -> Result<()> {
         if self.union().strip_ids(node, &|gid| writer.is_outside(gid))? {
             self.kernel.forget_attributes(node.ino);
@@ -99,7 +99,7 @@ impl UnionFs {
         self.union().write(node, write.data, write.offset)
     }
 
-    /// Answers the copying of a range.
+    /// Answers `copy_file_range`.
     pub(super) fn copy_content(&self, from: INodeNo, to: INodeNo, range: Range, reply: ReplyWrite) {
         let (source, target) = match (self.node(from), self.node(to)) {
             (Ok(source), Ok(target)) => (source, target),

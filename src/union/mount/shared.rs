@@ -1,4 +1,4 @@
-//! What the session, its threads and the file system share: the union, and for how long the kernel may remember.
+//! The state that all threads share: the union, and how long the kernel may cache.
 
 use parking_lot::Mutex;
 use std::collections::HashSet;
@@ -8,6 +8,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 use super::disk_branch::{RealBranch, RealUnion};
+use super::expire;
+use super::passthrough::Passthrough;
 use super::watch::{Of, Watcher};
 use crate::fuse::Kernel;
 use crate::union::Node;
@@ -15,7 +17,7 @@ use crate::union::branch::Kind;
 use crate::union::inode::BranchDir;
 use crate::union::options::Udba;
 
-/// How long the kernel may remember where it may at all.
+/// The cache timeout when caching is enabled.
 pub(super) const LONG: Duration = Duration::from_secs(3600);
 
 /// What the session and the file system share.
@@ -23,33 +25,40 @@ pub struct Shared {
     pub union: RealUnion,
     /// Whether opens are answered in the kernel.
     pub no_open: AtomicBool,
-    /// Whether opens of directories are, so that the kernel remembers listings.
+    /// Whether `opendir` is answered in the kernel, which then also caches listings.
     pub no_opendir: bool,
-    /// Milliseconds for which the kernel may remember names and attributes.
+    /// The cache timeout for names and attributes, in milliseconds.
     pub ttl: AtomicU64,
-    /// Missing names that the kernel was given to remember: directory and name. They are no nodes, so nothing else knows them.
+    /// The negative entries that the kernel has cached, as directory and name. They have no nodes.
     pub absent: Mutex<HashSet<(u64, OsString)>>,
-    /// Watches the directories that the kernel is about to remember something of.
+    /// Watches directories before the kernel caches anything in them.
     pub watcher: Option<Watcher>,
+    /// The open files, if the union was mounted with `passthrough`.
+    pub(super) passthrough: Option<Passthrough>,
+    /// Whether the union was mounted with `direct_create`.
+    pub(super) direct_create: bool,
 }
 
 impl Shared {
-    /// Sets how long the kernel may remember, by the union's `udba`.
+    /// Sets the cache timeout according to the union's options.
     pub fn set_ttl(&self) {
         let long = u64::try_from(LONG.as_millis()).unwrap_or(u64::MAX);
         self.ttl.store(if self.looks_again() { 0 } else { long }, Relaxed);
     }
 
-    /// Whether nothing may be remembered: strict `udba=reval`, or direct changes cannot be watched for.
+    /// Returns true if nothing may be cached: with `udba=reval`, if watching is not possible, or
+    /// with `shwh`, because the kernel does not know when the union creates a whiteout.
     pub fn looks_again(&self) -> bool {
-        match self.union.settings().udba {
+        let settings = self.union.settings();
+        match settings.udba {
+            _ if settings.show_whiteouts => true,
             Udba::None => false,
             Udba::Reval => true,
             Udba::Notify => self.watcher.as_ref().is_none_or(Watcher::is_blind),
         }
     }
 
-    /// For how long the kernel may remember that a name is missing; noted, so that it can be told otherwise.
+    /// Returns the timeout for a negative entry, and records the entry so that it can be expired.
     pub(super) fn absent_ttl(&self, parent: u64, name: &OsStr) -> Duration {
         let ttl = self.ttl();
         if ttl.is_zero() {
@@ -63,37 +72,33 @@ impl Shared {
         ttl
     }
 
-    /// Missing names of these directories must be looked up again.
+    /// Expires the negative entries of the selected directories.
     pub(super) fn expire_absent(&self, kernel: &Kernel, of: impl Fn(u64) -> bool) {
         let expired: Vec<_> = self.absent.lock().extract_if(|(parent, _)| of(*parent)).collect();
         expired.iter().for_each(|(parent, name)| kernel.expire(*parent, name));
     }
 
-    /// Every name must be looked up again, every listing read again.
+    /// Expires all names and listings.
     pub(super) fn expire_all(&self, kernel: &Kernel) {
         self.expire_absent(kernel, |_| true);
-        for node in self.union.nodes() {
-            let names = node.state.read().names.clone();
-            names.iter().for_each(|(parent, name)| kernel.expire(parent.ino, name));
-            if node.kind == Kind::Dir {
-                kernel.refresh(node.ino);
-            }
-        }
+        let nodes = self.union.nodes();
+        expire::nodes(&self.union, kernel, &nodes);
+        nodes.iter().filter(|node| node.kind == Kind::Dir).for_each(|dir| kernel.refresh(dir.ino));
     }
 
-    /// Other copies than before are merged into a directory.
+    /// Renews the watch of a directory whose set of branch directories has changed.
     pub(super) fn regrouped(&self, ino: u64) {
         if let Ok(node) = self.union.node(ino) {
             self.watching(|watcher| watcher.renew(&node));
         }
     }
 
-    /// Has a directory watched before the kernel is given something of it to remember.
+    /// Watches a directory. Call it before the kernel caches anything in that directory.
     pub(super) fn watch(&self, node: &Arc<Node<RealBranch>>, of: Of) {
         self.watching(|watcher| watcher.watch(node, of));
     }
 
-    /// Has one file of a directory watched whose names are; false if it cannot be, so that nothing of it may be remembered.
+    /// Watches one file. Returns false if that fails, in which case the file must not be cached.
     pub(super) fn watch_file(&self, place: &BranchDir<RealBranch>, name: &OsStr) -> bool {
         self.watcher.as_ref().is_none_or(|watcher| watcher.watch_file(place, name))
     }
@@ -107,12 +112,12 @@ impl Shared {
         }
     }
 
-    /// Whether every direct change is told to the union soon after.
-    pub(super) fn is_told(&self) -> bool {
+    /// Returns true if every direct change is reported to the union promptly.
+    pub(super) fn is_watching(&self) -> bool {
         self.watcher.as_ref().is_some_and(|w| w.is_on() && !w.is_blind() && !w.is_wary())
     }
 
-    /// For how long the kernel may remember an object: one of a rr branch whatever happens elsewhere.
+    /// Returns the cache timeout for an object. Direct changes do not affect `rr` branches.
     pub(super) fn ttl_of(&self, node: &Node<RealBranch>) -> Duration {
         let lasts = node.state.read().top.never_changes();
         if lasts { Duration::from_millis(self.ttl.load(Relaxed)) } else { self.ttl() }
@@ -126,5 +131,5 @@ impl Shared {
     }
 }
 
-/// How many missing names the kernel is given to remember.
+/// The maximum number of negative entries that the kernel may cache.
 const MAX_ABSENT: usize = 100_000;

@@ -1,8 +1,12 @@
-//! What a union says of itself: the listing that AUFS shows in `/sys/fs/aufs`, and which branch serves a name.
+//! Answers the keeper's queries about a union: its branches, and which branch serves a name.
+
+use std::path::Path;
 
 use serde_json::{Value, json};
 
+use super::check::check;
 use super::disk_branch::RealUnion;
+use crate::i18n::Message;
 use crate::union::change_branches::option_words;
 use crate::world::reporter::Answer;
 use crate::world::wire::Ask;
@@ -14,11 +18,15 @@ pub fn answer(union: &RealUnion, ask: &Ask) -> Answer {
     match words[..] {
         ["union"] => Ok(listing(union)),
         ["server", path] => Ok(server(union, path).into()),
-        _ => Err(format!("a union answers `union` and `server PATH`, not `{}`", words.join(" "))),
+        ["check", path] => match check(Path::new(path)) {
+            Ok(found) => Ok(json!({ "schema": 1, "branch": path, "found": found })),
+            Err(why) => Err(format!("{path}: {why}")),
+        },
+        _ => Err(Message::new("union-unknown-query").with("query", words.join(" ")).to_string()),
     }
 }
 
-/// The branch that serves a name; `None` if the union does not show it.
+/// Returns the branch that serves a path, or `None` if the path does not exist.
 fn server(union: &RealUnion, path: &str) -> Option<String> {
     let node = union.walk(path).ok()?;
     let branch = node.state.read().top.path.clone();
@@ -26,16 +34,20 @@ fn server(union: &RealUnion, path: &str) -> Option<String> {
     Some(branch)
 }
 
-/// Gives the last report a moment to leave before the process ends.
+/// Waits briefly so that the last event is sent before the process exits.
 pub fn settle() {
     std::thread::sleep(std::time::Duration::from_millis(20));
 }
 
-/// Its branches with their permissions, topmost first, and the options that are not the defaults.
+/// Returns the branches with their permissions, topmost first, and the non-default options.
 pub fn listing(union: &RealUnion) -> Value {
-    let branches = union
-        .branch_infos()
-        .into_iter()
-        .map(|branch| format!("{}={}", branch.path, branch.permission));
-    json!({"at": union.at, "branches": branches.collect::<Vec<_>>(), "options": option_words(&union.settings())})
+    let infos = union.branch_infos();
+    let branches = infos.iter().map(|branch| format!("{}={}", branch.path, branch.permission));
+    json!({
+        "at": union.at,
+        "branches": branches.collect::<Vec<_>>(),
+        "options": option_words(&union.settings()),
+        "schema": 1,
+        "details": infos,
+    })
 }

@@ -1,14 +1,17 @@
-//! Watching the branches: what somebody changes there directly is made visible in the union (`udba=notify`).
+//! Watches the branches for changes that do not go through the union (`udba=notify`).
 //!
-//! Every directory that the kernel remembers something of is watched on each of its branches with fanotify, which
-//! unlike inotify tells who caused an event: what the union does itself is passed over. For the rest ([`super::direct_changes`]) the kernel is
-//! told to look the name up again, and to throw out the cached attributes and pages of the object. `rr` branches are not
-//! watched, as their mark promises that they never change.
+//! Every directory with cached entries is watched on each of its branches. Unlike inotify, fanotify
+//! reports the process that caused an event, so the union's own changes can be ignored. For other
+//! changes, `direct_changes` expires the name and invalidates the object's attributes and pages.
+//! `rr` branches are declared immutable and are not watched.
 //!
-//! **How stale.** A direct change is seen after the event has been read and the kernel told: tens of microseconds on a
-//! quiet machine, up to [`REST`] more while the union itself is writing. Once a direct change was seen, nothing is given to
-//! the kernel to remember for [`WARY`], so that who works in the branches by hand sees each step at once. Where fanotify is not to be had (Linux before 5.13,
-//! a branch on a file system without handles), the union falls back to looking again each time.
+//! **Staleness.** A direct change is visible once its event has been handled: after tens of
+//! microseconds on an idle machine, and up to [`REST`] later while the union itself is writing.
+//! After a direct change, the kernel caches nothing new for [`WARY`], so a user who is editing the
+//! branches by hand sees each step immediately.
+//!
+//! Where fanotify is not available (Linux before 5.13, or a file system without file handles), the
+//! union revalidates on every access.
 
 use parking_lot::Mutex;
 use std::collections::HashMap;
@@ -26,25 +29,25 @@ use crate::union::branch::{Errno, Kind};
 use crate::union::inode::BranchDir;
 use crate::union::options::Udba;
 
-/// How long the watcher rests after a batch of the union's own events: the bound of staleness while the union is busy.
+/// The pause after a batch of the union's own events. It bounds staleness while the union is busy.
 pub const REST: Duration = Duration::from_millis(2);
 
-/// For how long after a direct change the kernel is given nothing to remember: who pokes once pokes again.
+/// How long caching is off after a direct change, because more changes are likely to follow.
 pub const WARY: Duration = Duration::from_secs(10);
 
-/// Events after which the listing of a directory is another.
+/// Events that change a directory's listing.
 pub(super) const NAMES: u64 =
     libc::FAN_CREATE | libc::FAN_DELETE | libc::FAN_MOVED_FROM | libc::FAN_MOVED_TO;
-/// Events after which contents or attributes are others.
+/// Events that change content or attributes.
 const CHANGES: u64 = libc::FAN_MODIFY | libc::FAN_ATTRIB;
 
-/// What is watched of a directory.
+/// The scope of a directory watch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Of {
-    /// Itself, and the names in it.
+    /// The directory and its list of names.
     Names,
-    /// What is under the names too. For this the kernel goes through all that it knows in the directory, which takes about as long as
-    /// reading it.
+    /// Also the content and attributes of its entries. To set this up, the kernel walks all cached
+    /// entries of the directory, which takes about as long as reading it.
     Children,
 }
 
@@ -55,19 +58,19 @@ impl Of {
     }
 }
 
-/// How an event names a directory: file system and file handle, in the kernel's own bytes.
+/// Identifies a directory in an event: the file system id and the file handle, as raw bytes.
 type Handle = Vec<u8>;
 
 pub(super) struct Inner {
     pub group: OwnedFd,
     pub dirs: Mutex<HashMap<Handle, Weak<Node<RealBranch>>>>,
     fsids: Mutex<HashMap<u64, [u8; 8]>>,
-    /// Some directory could not be watched: nothing may be remembered any more.
+    /// A directory could not be watched, so nothing may be cached any longer.
     blind: AtomicBool,
     pub off: AtomicBool,
     start: Instant,
-    /// When somebody last changed a branch directly: milliseconds after `start`, plus one; 0: never.
-    pub poked: AtomicU64,
+    /// The time of the last direct change in milliseconds after `start`, plus one. 0 means never.
+    pub last_direct_change: AtomicU64,
 }
 
 /// A watcher of branches; clones share it.
@@ -75,7 +78,7 @@ pub(super) struct Inner {
 pub struct Watcher(pub(super) Arc<Inner>);
 
 impl Watcher {
-    /// Begins to watch the tops of the branches. `None` where that cannot be, or is not wanted.
+    /// Starts watching the roots of the branches. Returns `None` if they cannot be watched.
     pub fn start(union: &RealUnion) -> Option<Self> {
         let class = libc::FAN_CLASS_NOTIF | libc::FAN_REPORT_DFID_NAME | libc::FAN_CLOEXEC;
         let unlimited = libc::FAN_UNLIMITED_QUEUE | libc::FAN_UNLIMITED_MARKS;
@@ -99,7 +102,7 @@ impl Watcher {
             blind: AtomicBool::new(false),
             off: AtomicBool::new(false),
             start: Instant::now(),
-            poked: AtomicU64::new(0),
+            last_direct_change: AtomicU64::new(0),
         };
         let watcher = Self(Arc::new(inner));
         watcher.follow(union);
@@ -107,7 +110,7 @@ impl Watcher {
         (!watcher.is_blind()).then_some(watcher)
     }
 
-    /// Whether it watches at all, as the union's `udba` says.
+    /// Returns true if the `udba` option enables watching.
     pub fn is_on(&self) -> bool {
         !self.0.off.load(Relaxed)
     }
@@ -117,17 +120,17 @@ impl Watcher {
         self.0.blind.load(Relaxed)
     }
 
-    /// Whether somebody has changed a branch directly just now ([`WARY`]).
+    /// Returns true if a branch was changed directly within the last [`WARY`].
     pub fn is_wary(&self) -> bool {
-        let poked = self.0.poked.load(Relaxed);
-        poked > 0 && self.millis() < poked + WARY.as_millis() as u64
+        let last_direct_change = self.0.last_direct_change.load(Relaxed);
+        last_direct_change > 0 && self.millis() < last_direct_change + WARY.as_millis() as u64
     }
 
     pub(super) fn millis(&self) -> u64 {
         u64::try_from(self.0.start.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// Watches or rests, as the union's `udba` now says.
+    /// Enables or disables watching according to the current `udba` option.
     pub fn follow(&self, union: &RealUnion) {
         self.0.off.store(union.settings().udba != Udba::Notify, Relaxed);
     }
@@ -151,7 +154,7 @@ impl Watcher {
         node.watched.store(if of == Of::Children { children } else { names }, Relaxed);
     }
 
-    /// Other copies than before are merged into a directory: it is watched as it was.
+    /// Extends a directory's existing watch to its current set of branch directories.
     pub fn renew(&self, node: &Arc<Node<RealBranch>>) {
         match node.watched.load(Relaxed) {
             0 => {}
@@ -159,7 +162,8 @@ impl Watcher {
         }
     }
 
-    /// Watches one file of a directory whose names are watched; false if that cannot be: it is gone, or not ours to read.
+    /// Watches one file in a directory whose names are watched. Returns false if the file is gone
+    /// or not readable.
     pub fn watch_file(&self, place: &BranchDir<RealBranch>, name: &OsStr) -> bool {
         if self.0.off.load(Relaxed) || !is_watched(place) {
             return true;
@@ -172,11 +176,21 @@ impl Watcher {
         })
     }
 
-    /// Watches every held directory; no more that of a branch which has become one that never changes.
+    /// Starts or stops ignoring writes to an open file. Returns true on success.
+    pub(super) fn ignore_writes(&self, file: &OwnedFd, ignore: bool) -> bool {
+        let how = if ignore { libc::FAN_MARK_ADD } else { libc::FAN_MARK_REMOVE };
+        let flags = how | libc::FAN_MARK_IGNORED_MASK | libc::FAN_MARK_IGNORED_SURV_MODIFY;
+        let (group, file) = (self.0.group.as_raw_fd(), file.as_raw_fd());
+        // SAFETY: with a null path, the mark applies to the descriptor itself.
+        unsafe { libc::fanotify_mark(group, flags, libc::FAN_MODIFY, file, std::ptr::null()) == 0 }
+    }
+
+    /// Watches every referenced directory, and stops watching branches that have become `rr`.
     pub fn watch_all(&self, union: &RealUnion) {
         self.follow(union);
         if union.members().iter().any(|member| member.never_changes()) {
-            // SAFETY: a plain call. What was not noticed meanwhile is looked up anew after a remount.
+            // SAFETY: no pointer is dereferenced. Events missed here do not matter, because a
+            // remount expires all names.
             unsafe {
                 libc::fanotify_mark(
                     self.0.group.as_raw_fd(),
@@ -241,7 +255,8 @@ impl Watcher {
         }
         let dir = place.dir.fd()?;
         let mut s = MaybeUninit::<libc::statfs>::uninit();
-        // SAFETY: `s` is large enough, and filled when the call succeeds; `fsid_t` is eight plain bytes.
+        // SAFETY: `s` is large enough, and filled when the call succeeds; `fsid_t` is eight plain
+        // bytes.
         let fsid: [u8; 8] = unsafe {
             if libc::fstatfs(dir.as_raw_fd(), s.as_mut_ptr()) < 0 {
                 return Err(Errno::last());
@@ -258,11 +273,12 @@ fn is_watched(place: &BranchDir<RealBranch>) -> bool {
     !place.member.never_changes()
 }
 
-/// `FAN_MARK_EVICTABLE` of `linux/fanotify.h` (5.19): the mark goes with the inode, which we hold as long as we want it.
+/// `FAN_MARK_EVICTABLE` of `linux/fanotify.h` (5.19): the mark does not pin the inode. Our
+/// descriptor does that for as long as the mark is needed.
 const FAN_MARK_EVICTABLE: u32 = 0x200;
 /// `AT_HANDLE_FID` of `linux/fcntl.h` (6.5): a handle to compare, not to open.
 const AT_HANDLE_FID: i32 = 0x200;
-/// The handle of a held directory: its length, its type, its bytes.
+/// Returns a directory's file handle: its length, its type and its bytes.
 fn file_handle(dir: i32) -> Result<Vec<u8>, Errno> {
     let mut buffer = [0u32; 2 + 128 / 4];
     buffer[0] = 128;

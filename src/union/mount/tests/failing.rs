@@ -1,4 +1,4 @@
-//! A real directory as a branch that fails when a test says so.
+//! A branch on a real directory that injects failures.
 
 use std::cell::Cell;
 use std::ffi::{OsStr, OsString};
@@ -10,14 +10,14 @@ use crate::union::branch::{
 use crate::union::mount::dir_handle::Dir;
 use crate::union::mount::disk_branch::RealBranch;
 
-/// When verbs that change something begin to fail.
+/// When and how modifying operations fail.
 #[derive(Debug, Clone, Copy)]
 pub struct Fault {
-    /// How many verbs still succeed.
+    /// The number of operations that still succeed.
     pub after: u64,
-    /// What the next one fails with. A write does half of its work first.
+    /// The error of the next operation. A failing write first writes half of its data.
     pub errno: Errno,
-    /// All after it fail too, as if the machine had stopped; else it is the only one.
+    /// If true, all later operations fail too, as if the process had been killed.
     pub for_ever: bool,
 }
 
@@ -25,12 +25,12 @@ thread_local! {
     static FAULT: Cell<Option<Fault>> = const { Cell::new(None) };
 }
 
-/// Lets this thread's verbs fail from some moment on, or never again. Gives what is left of the last fault: `None` if it has struck.
+/// Sets or clears this thread's fault. Returns the previous fault, or `None` if it has occurred.
 pub fn set_fault(fault: Option<Fault>) -> Option<Fault> {
     FAULT.replace(fault).filter(|fault| fault.after > 0)
 }
 
-/// One more verb: whether it may succeed.
+/// Counts an operation, and returns the error if the fault is due.
 fn step() -> Result<()> {
     let Some(fault) = FAULT.get() else { return Ok(()) };
     FAULT.set(
@@ -53,7 +53,7 @@ impl<'a> From<At<'a, Failing>> for At<'a, RealBranch> {
     }
 }
 
-/// Verbs of the real branch; what `step` stands before may fail.
+/// Forwards operations to the real branch. Those marked with `step` can fail.
 macro_rules! verbs {
     ($($(@$step:ident)? $name:ident($($arg:ident: $type:ty),*) -> $out:ty;)*) => {$(
         fn $name(&self, $($arg: $type),*) -> $out {

@@ -1,5 +1,5 @@
-//! Killed, or refused by the branch, at every step of an operation: what is seen afterwards is what was before or what should
-//! be, never half of it.
+//! Injects a kill or an error at every step of each operation. The result must be either the old
+//! state or the new state.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -11,7 +11,7 @@ use super::world::World;
 use crate::union::branch::{Errno, Replace, Result};
 use crate::union::create::New;
 
-/// A union in which there is something of each kind, on the upper branch, on the lower one, on both.
+/// Returns a union with each type of object on the upper branch, the lower branch, and both.
 fn world() -> World {
     let world = World::mounted(2, "br=/0:/1", |i, b| {
         if i == 0 {
@@ -35,11 +35,11 @@ fn world() -> World {
     world
 }
 
-type Deed = (&'static str, fn(&World) -> Result<()>);
+type Operation = (&'static str, fn(&World) -> Result<()>);
 
-/// What is done to it; each is one system call that shows as a whole or not at all. (Not among them: a change of one of several
-/// names, which after a kill the other names do not know of.)
-const DEEDS: &[Deed] = &[
+/// The operations. Each is one system call and must be atomic. Changing a hard-linked file is not
+/// included, because pseudo-links do not survive a kill.
+const OPERATIONS: &[Operation] = &[
     ("chmod of a lower file", |w| w.chmod("/d/f", 0o600)),
     ("chmod of a merged directory", |w| w.chmod("/d", 0o700)),
     ("unlink of a lower file", |w| w.unlink("/d/f")),
@@ -58,68 +58,68 @@ const DEEDS: &[Deed] = &[
     ("a directory in a lower directory", |w| w.make("/e/sub", New::Dir(0o755))),
 ];
 
-/// Cutting is two steps: the copy is made as long as it shall be, and then cut, which gives it its time.
-const CUT: Deed = ("cutting a lower file", |w| w.truncate("/d/f", 0));
+/// Truncation has two steps: copying up only the remaining length, and truncating to set the mtime.
+const TRUNCATE: Operation = ("cutting a lower file", |w| w.truncate("/d/f", 0));
 
-/// The same branches in a union that knows nothing of the one before.
+/// Mounts the same branches again, without any in-memory state.
 fn mounted_again(world: &World) -> World {
     World::over(world.dir.clone(), "br=/0:/1")
 }
 
-/// Does a deed with the upper branch failing after so many steps. `None`: it was done before that.
-fn struck(deed: &Deed, fault: Fault) -> Option<(World, Result<()>)> {
+/// Runs an operation with a fault. Returns `None` if it finished before the fault occurred.
+fn run_with_fault(operation: &Operation, fault: Fault) -> Option<(World, Result<()>)> {
     let world = world();
     set_fault(Some(fault));
-    let done = (deed.1)(&world);
+    let done = (operation.1)(&world);
     let reached = set_fault(None).is_none();
     reached.then_some((world, done))
 }
 
-fn before_and_after(deed: &Deed) -> [BTreeMap<String, String>; 2] {
+fn before_and_after(operation: &Operation) -> [BTreeMap<String, String>; 2] {
     let world = world();
     let before = world.snapshot();
-    (deed.1)(&world).unwrap_or_else(|e| panic!("{} works undisturbed: {e:?}", deed.0));
+    (operation.1)(&world).unwrap_or_else(|e| panic!("{} works undisturbed: {e:?}", operation.0));
     [before, world.snapshot()]
 }
 
 #[test]
 fn killed_at_any_step_nothing_is_half_visible() {
-    for deed in DEEDS.iter().chain([&CUT]) {
-        let [before, after] = before_and_after(deed);
-        assert_ne!(before, after, "{} does something", deed.0);
+    for operation in OPERATIONS.iter().chain([&TRUNCATE]) {
+        let [before, after] = before_and_after(operation);
+        assert_ne!(before, after, "{} does something", operation.0);
         let lower = world().branch("/1").snapshot();
         let mut steps = 0;
         while let Some((world, _)) =
-            struck(deed, Fault { after: steps, errno: Errno::EIO, for_ever: true })
+            run_with_fault(operation, Fault { after: steps, errno: Errno::EIO, for_ever: true })
         {
             let seen = mounted_again(&world).snapshot();
             assert!(
                 seen == before || seen == after,
                 "{}, killed after {steps} steps: {seen:#?}",
-                deed.0
+                operation.0
             );
             assert_eq!(world.branch("/1").snapshot(), lower, "the lower branch is as it was");
             steps += 1;
         }
-        assert!(steps > 0, "{} was struck", deed.0);
+        assert!(steps > 0, "{} was struck", operation.0);
     }
 }
 
 #[test]
-fn what_fails_leaves_all_as_it_was_and_what_succeeds_is_done() {
+fn an_operation_either_succeeds_or_changes_nothing() {
     let mut wrong = Vec::new();
-    for deed in DEEDS {
-        let [before, after] = before_and_after(deed);
+    for operation in OPERATIONS {
+        let [before, after] = before_and_after(operation);
         for errno in [Errno::ENOSPC, Errno::EROFS, Errno::EACCES] {
             let mut steps = 0;
             while let Some((world, done)) =
-                struck(deed, Fault { after: steps, errno, for_ever: false })
+                run_with_fault(operation, Fault { after: steps, errno, for_ever: false })
             {
-                let hoped = if done.is_ok() { &after } else { &before };
-                if world.snapshot() != *hoped || mounted_again(&world).snapshot() != *hoped {
+                let expected = if done.is_ok() { &after } else { &before };
+                if world.snapshot() != *expected || mounted_again(&world).snapshot() != *expected {
                     wrong.push(format!(
                         "{}: {errno:?} after {steps} steps, answered {done:?}",
-                        deed.0
+                        operation.0
                     ));
                 }
                 steps += 1;

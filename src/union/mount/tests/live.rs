@@ -1,12 +1,12 @@
-//! Open files, links, and what is remembered.
+//! Open files, hard links and caches.
 
 use super::Tree;
 use super::plain::{Plain, put};
 use super::world::World;
-use crate::union::branch::Replace;
+use crate::union::branch::{Errno, Replace};
 
 #[test]
-fn an_open_file_goes_on_after_its_name_is_gone_and_can_still_be_written() {
+fn an_unlinked_open_file_can_still_be_read_and_written() {
     let world = World::mounted(2, "br=/0:/1", |i, b| {
         if i == 1 {
             put(b, "/f", "lower")
@@ -54,7 +54,7 @@ fn hard_links_stay_one_file_across_a_copy_up() {
 }
 
 #[test]
-fn what_was_seen_of_a_lower_file_holds_until_the_next_change() {
+fn cached_attributes_of_a_lower_file_last_until_the_next_change() {
     let prepare = |i: usize, b: &Plain| {
         if i == 1 {
             put(b, "/d/a", "lower");
@@ -62,29 +62,29 @@ fn what_was_seen_of_a_lower_file_holds_until_the_next_change() {
     };
     let world = World::mounted(2, "br=/0:/1", prepare);
     let dir = world.union.walk("/d").unwrap();
-    let size = |told| {
-        let listing = world.union.listing(&dir, 0, told).unwrap();
+    let size = |watched| {
+        let listing = world.union.listing(&dir, 0, watched).unwrap();
         let (node, stat) =
-            world.union.lookup_listed(&dir, &listing, &listing.items()[0], told).unwrap();
+            world.union.lookup_listed(&dir, &listing, &listing.items()[0], watched).unwrap();
         world.union.forget(node.ino, 1);
         stat.size
     };
-    // Held, as the kernel holds what it remembers.
+    // Keep a reference, as the kernel does for a cached entry.
     let _held = world.union.walk("/d/a").unwrap();
     assert_eq!(size(true), 5);
     world.branch("/1").write("/d/a", b"changed past the union").unwrap();
-    assert_eq!(size(true), 5, "nobody has told of it");
+    assert_eq!(size(true), 5, "the change has not been reported");
     assert_eq!(size(false), 22, "looked again");
     world.union.changed_directly();
-    assert_eq!(size(true), 22, "told");
+    assert_eq!(size(true), 22, "the change was reported");
     world.write("/d/a", b"copied up").unwrap();
     assert_eq!(size(true), 22, "written over its beginning, on the branch above");
     world.write("/d/a", b"and longer than it was before").unwrap();
-    assert_eq!(size(true), 29, "what can be written is asked each time");
+    assert_eq!(size(true), 29, "a writable file is never cached");
 }
 
-/// A lower file with several names, of which one was copied to the first branch: a rename of another one goes there too, not to a
-/// lower writable branch, where the copy would be another file.
+/// One name of a hard-linked lower file was copied to the first branch. Renaming another name must
+/// use that branch too, because a copy on a lower writable branch would be a separate file.
 #[test]
 fn a_pseudo_link_is_renamed_on_the_branch_of_its_copy() {
     let prepare = |i: usize, b: &Plain| match i {
@@ -97,7 +97,7 @@ fn a_pseudo_link_is_renamed_on_the_branch_of_its_copy() {
         _ => {}
     };
     let world = World::mounted(3, "br=/0=rw:/1=rw:/2=ro", prepare);
-    // Held, as the kernel holds what it remembers.
+    // Keep references, as the kernel does for cached entries.
     let _held = (world.union.walk("/d").unwrap(), world.union.walk("/d/s").unwrap());
     world.link("/d/f", "/d/n").unwrap();
     world.rename("/d/s/n", "/d/g", Replace::Yes).unwrap();
@@ -109,9 +109,10 @@ fn a_pseudo_link_is_renamed_on_the_branch_of_its_copy() {
     }
 }
 
-/// A name that is hidden on an upper branch is made there, also where the file would be copied to a lower one.
+/// A link whose name is whited out on an upper branch is created there, even if the copy-up policy
+/// would choose a lower branch.
 #[test]
-fn a_link_is_made_where_it_shows() {
+fn a_link_is_created_where_it_is_visible() {
     let prepare = |i: usize, b: &Plain| match i {
         0 => put(b, "/d/.wh.x", ""),
         1 => put(b, "/s/other", ""),
@@ -121,4 +122,55 @@ fn a_link_is_made_where_it_shows() {
     let _held = (world.union.walk("/d").unwrap(), world.union.walk("/s").unwrap());
     world.link("/s/f", "/d/x").unwrap();
     assert_eq!(world.snapshot()["/d/x"], "File 644 \"lower\"");
+}
+
+#[test]
+fn branches_are_added_and_removed_while_mounted() {
+    let world = World::mounted(3, "br=/0:/1", |i, b| put(b, &format!("/f{i}"), "x"));
+    assert!(world.union.walk("/f2").is_err());
+    world.remount("append:/2").unwrap();
+    let held = world.union.walk("/f2").unwrap();
+    assert_eq!(
+        world.remount("del:/2").unwrap_err().errno,
+        Errno::EBUSY,
+        "one of its files is referenced"
+    );
+    world.union.forget(held.ino, 1);
+    world.remount("del:/2").unwrap();
+    assert!(world.union.walk("/f2").is_err());
+    world.remount("del:/nowhere").unwrap_err();
+    assert_eq!(world.remount("add:7:/2").unwrap_err().errno, Errno::EDOM);
+    world.remount("append:/1").unwrap();
+    assert_eq!(
+        world.union.members().len(),
+        2,
+        "a directory that is a branch already changes nothing"
+    );
+    world.remount("mod:/1=rw,mod:/0=ro").unwrap();
+    world.write("/f1", b"y").unwrap();
+    assert!(!world.branch("/0").has("/f1"), "written where it is");
+}
+
+#[test]
+fn a_listing_continues_while_its_names_are_removed() {
+    let all = |names: &[&str]| -> Vec<String> { names.iter().map(|n| (*n).to_owned()).collect() };
+    let prepare = |i: usize, b: &Plain| {
+        if i == 1 {
+            ["/d/a", "/d/b", "/d/c", "/d/e"].iter().for_each(|path| put(b, path, "lower"));
+        }
+    };
+    let world = World::mounted(2, "br=/0:/1", prepare);
+    let dir = world.union.walk("/d").unwrap();
+    let listing = world.union.listing(&dir, 0, false).unwrap();
+    world.unlink("/d/b").unwrap();
+    world.write("/d/c", b"copied").unwrap();
+    let found = listing.items().iter().filter_map(|item| {
+        let (_, stat) = world.union.lookup_listed(&dir, &listing, item, true).ok()?;
+        Some((listing.name(item).to_string_lossy().into_owned(), stat.size))
+    });
+    let mut found: Vec<_> = found.collect();
+    found.sort();
+    let (names, sizes): (Vec<_>, Vec<_>) = found.into_iter().unzip();
+    assert_eq!(names, all(&["a", "c", "e"]), "the rest, and not what was removed");
+    assert_eq!(sizes, [5, 6, 5], "as they are now");
 }

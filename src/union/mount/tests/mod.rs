@@ -1,8 +1,10 @@
-//! The core over real directories: what a union does must be what a plain directory does, and lower branches never change.
+//! Tests of the core on real directories. A union must behave like a plain directory, and must
+//! never change a read-only branch.
 //!
-//! [`failing`] is such a branch, [`world`] a union over them and [`plain`] the directory that it is held against, both a [`Tree`]; [`merge`] tells of
-//! what is seen and where it is written, [`live`] of open files, links and what is remembered; [`property`] does
-//! whatever comes to mind to both; [`fault`] kills at each step.
+//! * `failing` is a branch that injects failures, and `world` is a union of such branches.
+//! * `plain` is the reference directory. It and `world` both implement `Tree`.
+//! * `merge` tests visibility and placement, and `live` tests open files, links and caches.
+//! * `property` runs random operations on both trees, and `fault` fails every step in turn.
 
 mod failing;
 mod fault;
@@ -17,7 +19,7 @@ use std::collections::BTreeMap;
 use crate::union::branch::{Replace, Result};
 use crate::union::create::New;
 
-/// What a test does to a tree: to the union and to the plain directory alike.
+/// The operations that tests apply to both the union and the plain directory.
 trait Tree {
     fn make(&self, path: &str, new: New<'_>) -> Result<()>;
     fn write(&self, path: &str, data: &[u8]) -> Result<()>;

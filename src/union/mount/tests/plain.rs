@@ -10,11 +10,11 @@ use super::Tree;
 use crate::union::branch::{Errno, Kind, Replace, Result};
 use crate::union::create::New;
 
-/// A directory of the machine.
+/// A directory on the host.
 pub(super) struct Plain(pub(super) PathBuf);
 
 impl Plain {
-    /// Makes it.
+    /// Creates the directory.
     pub(super) fn new(path: PathBuf) -> Self {
         fs::create_dir(&path).unwrap();
         Self(path)
@@ -28,7 +28,7 @@ impl Plain {
         self.at(path).symlink_metadata().is_ok()
     }
 
-    /// A file without a link before it, to be written.
+    /// Opens a file for writing without following a symbolic link.
     fn open(&self, path: &str) -> std::io::Result<File> {
         OpenOptions::new().write(true).custom_flags(libc::O_NOFOLLOW).open(self.at(path))
     }
@@ -47,7 +47,7 @@ impl Tree for Plain {
             New::Symlink(target) => return done(symlink(target, at)),
             New::Node(..) => return Err(Errno::ENOSYS),
         };
-        // Whatever the mask is.
+        // Set the mode regardless of the umask.
         done(fs::set_permissions(at, Permissions::from_mode(mode)))
     }
     fn write(&self, path: &str, data: &[u8]) -> Result<()> {
@@ -98,7 +98,7 @@ fn snap_plain(dir: &Path, at: &str, all: &mut BTreeMap<String, String>) {
     }
 }
 
-/// A file with its directories.
+/// Creates a file and its parent directories.
 pub(super) fn put(plain: &Plain, path: &str, content: &str) {
     fs::create_dir_all(plain.at(path).parent().unwrap()).unwrap();
     plain.make(path, New::File(0o644)).unwrap();

@@ -1,4 +1,4 @@
-//! Any sequence of operations on the union is the same sequence on a plain directory.
+//! Any sequence of operations has the same result on the union as on a plain directory.
 
 use std::ffi::OsStr;
 
@@ -59,7 +59,7 @@ fn take(tree: &impl Tree, step: &Step) -> Result<()> {
     }
 }
 
-/// What each branch holds before the union is made.
+/// Fills a branch before the union is mounted.
 fn prepared(steps: &[(usize, Step)], which: usize, branch: &Plain) {
     for (_, step) in steps.iter().filter(|(i, _)| *i == which) {
         if matches!(step, Step::File(_) | Step::Dir(_) | Step::Write(..) | Step::Symlink(_)) {
@@ -68,16 +68,27 @@ fn prepared(steps: &[(usize, Step)], which: usize, branch: &Plain) {
     }
 }
 
+const OPTIONS: &[&str] = &[
+    "br=/0:/1:/2",
+    "br=/0:/1=ro+wh:/2",
+    "br=/0:/1=rw:/2",
+    "br=/0=rw:/1=rw:/2=ro,create=rr",
+    "br=/0=rw:/1=rw:/2=ro,create=mfs",
+    "br=/0=rw:/1=rw:/2=ro,create=pmfs,cpup=bup",
+    "br=/0=rw:/1=rw:/2=ro,create=tdmfs:1,cpup=bu",
+    "br=/0=rw+nolwh:/1:/2,diropq=a",
+];
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
 
-    /// Any sequence of operations on the union gives what the same sequence gives on a plain directory that began as what
-    /// the union showed; and no lower branch changes.
+    /// The plain directory starts as a copy of the union's contents. The lowest branch never
+    /// changes.
     #[test]
     fn a_union_is_a_directory(
         before in prop::collection::vec((0..3usize, step()), 0..30),
         steps in prop::collection::vec(step(), 1..40),
-        options in prop::sample::select(vec!["br=/0:/1:/2", "br=/0:/1=ro+wh:/2", "br=/0:/1=rw:/2", "br=/0=rw:/1=rw:/2=ro,create=rr", "br=/0=rw:/1=rw:/2=ro,create=mfs"]),
+        options in prop::sample::select(OPTIONS),
     ) {
         let world = World::mounted(3, options, |i, b| prepared(&before, i, b));
         let plain = Plain::new(world.dir.path().join("plain"));
@@ -91,14 +102,15 @@ proptest! {
                 continue;
             }
             let on_plain = take(&plain, step);
-            prop_assert_eq!(on_union.is_ok(), on_plain.is_ok(), "{:?}: union {:?}, plain {:?}", step, on_union, on_plain);
+            prop_assert_eq!(on_union.is_ok(), on_plain.is_ok(),
+                "{:?}: union {:?}, plain {:?}", step, on_union, on_plain);
             prop_assert_eq!(world.snapshot(), plain.snapshot(), "after {:?}", step);
         }
         prop_assert_eq!(lower, world.branch("/2").snapshot(), "the lowest branch changed");
     }
 }
 
-/// Makes in the plain directory what the union showed. Parents come first in the order of paths.
+/// Copies one entry of the union's snapshot. Sorted paths put parents before their children.
 fn copy_into(plain: &Plain, path: &str, what: &str) {
     let mut words = what.splitn(3, ' ');
     let (kind, mode) =

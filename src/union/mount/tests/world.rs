@@ -18,17 +18,17 @@ use crate::union::rename::Side;
 use crate::union::{Caller, Host, Node, Union, UnionEvent, options};
 
 #[derive(Default, Clone)]
-pub(super) struct Quiet(pub(super) Arc<Mutex<Vec<UnionEvent>>>);
+pub(super) struct Recorder(pub(super) Arc<Mutex<Vec<UnionEvent>>>);
 
-impl Host for Quiet {
+impl Host for Recorder {
     fn now(&self) -> u64 {
         0
     }
     fn is_watched(&self) -> bool {
         true
     }
-    fn tell(&self, happening: UnionEvent) {
-        self.0.lock().push(happening);
+    fn tell(&self, event: UnionEvent) {
+        self.0.lock().push(event);
     }
 }
 
@@ -36,21 +36,21 @@ impl Host for Quiet {
 pub(super) struct World {
     pub(super) union: Union<Failing>,
     pub(super) dir: Arc<TempDir>,
-    pub(super) told: Quiet,
+    pub(super) events: Recorder,
 }
 
 impl World {
-    /// So many branches, mounted with these options.
+    /// Prepares `count` branches and mounts them with these options.
     pub(super) fn mounted(count: usize, list: &str, prepare: impl Fn(usize, &Plain)) -> World {
         let dir = Arc::new(tempfile::tempdir().unwrap());
         (0..count).for_each(|i| prepare(i, &Plain::new(dir.path().join(i.to_string()))));
         Self::over(dir, list)
     }
 
-    /// A union that knows nothing of one that was before.
+    /// Mounts existing branches in a new union, without any in-memory state.
     pub(super) fn over(dir: Arc<TempDir>, list: &str) -> World {
-        let told = Quiet::default();
-        let world = World { union: Union::new("/mnt", Box::new(told.clone())), dir, told };
+        let events = Recorder::default();
+        let world = World { union: Union::new("/mnt", Box::new(events.clone())), dir, events };
         let own = options::parse(list).unwrap().own;
         world.union.mount(&own, &|path| world.open(path)).unwrap();
         world
@@ -65,6 +65,11 @@ impl World {
         let branch =
             branch.map_err(|_| Refused::new(Errno::EINVAL, format!("no directory {path}")))?;
         Ok(Candidate { branch: Failing(branch), path: path.to_owned() })
+    }
+
+    pub(super) fn remount(&self, list: &str) -> std::result::Result<(), Refused> {
+        let own = options::parse(list).unwrap().own;
+        own.iter().try_for_each(|opt| self.union.apply(opt, &|path| self.open(path), false))
     }
 
     pub(super) fn dir_of<'p>(&self, path: &'p str) -> Result<(Arc<Node<Failing>>, &'p OsStr)> {
