@@ -14,7 +14,7 @@ use crate::raft::server::{self, Options, disk::Disk, status};
 /// Run one Raft node.
 #[derive(Parser)]
 #[command(name = "terrarium node")]
-struct Arguments {
+pub(super) struct Arguments {
     /// Name of the node
     #[arg(long, required_unless_present = "show_log")]
     name: Option<String>,
