@@ -58,6 +58,7 @@ fn program() -> Command {
         labs::Args::command(),
         raft::Args::command(),
         node::Arguments::command(),
+        crate::tools::gluster::glusterfsd::BrickArguments::command(),
         Args::command(),
     ];
     let commands = commands.map(|command| {

@@ -55,6 +55,7 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("lab", labs::main, "list, create, lint and test labs"),
     ("raft", raft::main, "write and test your own Raft node"),
     ("node", node::main, "run one Raft node manually"),
+    ("brick", tools::gluster::glusterfsd::brick, "run one brick of a volume manually"),
     ("completions", completions::main, "print the completion script for a shell"),
     ("man-pages", completions::man_pages, ""),
     ("screen", screen::main, ""),

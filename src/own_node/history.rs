@@ -180,7 +180,7 @@ impl History {
                     states.insert((value, applied));
                     continue;
                 }
-                for next in pending.iter().filter(|next| !applied.contains(next)) {
+                for next in pending.iter().filter(|next| !applied.contains(*next)) {
                     let Some(value) = self.calls[*next].apply(value) else { continue };
                     let state =
                         (value, applied.iter().copied().chain([*next]).collect::<BTreeSet<_>>());

@@ -10,8 +10,7 @@ use serde_json::Value;
 use super::dialect::{Dialect, Kind, Rpc};
 use super::fields::leaves;
 use super::packet::{Record, Sent, node_name};
-use crate::raft::RaftEvent;
-use crate::raft::event::{EntryView, Role};
+use crate::raft::{EntryView, RaftEvent, Role};
 use crate::world::event::{Link, Message, Process};
 use crate::world::{Event, What, date};
 

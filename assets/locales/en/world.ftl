@@ -29,7 +29,6 @@ lab-on = run a command on another server, like ssh
 lab-union = list unions and branches, or check a branch
 lab-hash = show a file name's hash and its brick
 lab-ended = killed: { $all }
-lab-kills-all = this would kill processes on all servers, not only on { $server }. List them with `lab status` and kill one with `lab kill NAME`.
 hash-all = This volume has only one replica set, which stores every file.
 message = { $kind } from { $from } to { $to } ({ $note })
 message-delivered = delivered: { $message }

@@ -111,6 +111,5 @@ help-enter-dir = 起始目录
 help-enter-command = 命令及其参数 [默认：shell]
 help-completions = 输出 shell 的命令补全脚本
 help-completions-shell = shell 的名称
-help-brick = 手动运行卷的一个 brick
 cli-not-provided = Terrarium 未提供这个命令
 cli-lang = 选择语言并保存该设置

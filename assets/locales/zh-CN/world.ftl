@@ -29,7 +29,6 @@ lab-on = 在另一台服务器上运行命令，类似 ssh
 lab-union = 列出联合挂载及其分支，或检查一个分支
 lab-hash = 显示文件名的哈希值及对应的 brick
 lab-ended = 已终止：{ $all }
-lab-kills-all = 这会终止所有服务器上的进程，而不只是 { $server } 上的。请用 `lab status` 列出进程，再用 `lab kill 进程名` 终止其中一个。
 hash-all = 这个卷只有一个副本集，所有文件都存放在其中。
 message = { $from } 发给 { $to } 的 { $kind }（{ $note }）
 message-delivered = 已投递：{ $message }
