@@ -1,12 +1,15 @@
-//! Control groups of a world that real root opened (cgroups(7)): a bound on its processes, and groups of its own for its
-//! containers. An ordinary user's world is bounded by its user namespace instead, and has none.
+//! The cgroups of a world that the host's root opened. See cgroups(7).
 //!
-//! The world gets one group, `terrarium-NAME`, in each hierarchy of [`CONTROLLERS`]; it bounds all below it. Inside, only the
-//! group `inside` below that one is seen, at the hierarchy's place, and it is the world's own.
-//! Version 2 wants processes in leaves only, so there the world's live in `world` below `inside`.
+//! They limit the number of processes and give containers cgroups of their own. An ordinary user's
+//! world has no cgroups; its user namespace limits its processes instead.
 //!
-//! The groups are removed when the world closes. When its guard was killed too they stay, empty, until the next start.
-//! Left out: version 1's freezer. What is frozen there cannot even be killed, and the end of a world must end all of it.
+//! The world gets a group `terrarium-NAME` in each hierarchy of `CONTROLLERS`, which sets the
+//! limit. Only its child `inside` is visible in the world, mounted as the root of the hierarchy.
+//! Cgroup v2 allows processes only in leaves, so there they are in `inside/world`.
+//!
+//! The groups are removed when the world closes. If the guard was killed too, they remain, empty,
+//! until the next start. The v1 freezer is not delegated, because a process frozen by it cannot be
+//! killed, and closing a world must kill all of its processes.
 
 use std::fs;
 use std::io;
@@ -16,16 +19,18 @@ use std::path::{Path, PathBuf};
 use super::{Result, While, id_map::NOBODYS, is_host_root};
 
 const MOUNTED: &str = "/sys/fs/cgroup";
-/// The hierarchies of version 1 that a world takes part in.
+/// The cgroup v1 hierarchies that a world uses.
 const CONTROLLERS: &[&str] = &["pids", "memory", "cpu"];
-/// A group that was just made is empty, as a dead world's is, so another start may remove it; it is made again so often.
+/// How many times to try creating a group. A new group is empty, like that of a dead world, so
+/// another start may remove it.
 const HEALERS: usize = 8;
-/// The group that is the world's own, below the one that bounds it.
+/// The group that is delegated to the world, below the one that sets the limit.
 const INSIDE: &str = "inside";
-/// Where a world's own processes are in version 2, below that.
+/// In cgroup v2, the child of that group that contains the world's processes.
 const LEAF: &str = "world";
 
-/// The folders of the hierarchies in which real root has groups: version 1's by controller, or version 2's single one.
+/// Returns the directories of the hierarchies that the host's root uses: one per controller in v1,
+/// or the single one of v2.
 fn hierarchies() -> Vec<PathBuf> {
     let mounted = Path::new(MOUNTED);
     if !is_host_root() {
@@ -41,7 +46,7 @@ fn hierarchies() -> Vec<PathBuf> {
         .collect()
 }
 
-/// Whether version 2 is mounted alone.
+/// Returns true if only cgroup v2 is mounted.
 fn is_two() -> bool {
     Path::new(MOUNTED).join("cgroup.controllers").exists()
 }
@@ -50,8 +55,8 @@ fn group(hierarchy: &Path, world: &str) -> PathBuf {
     hierarchy.join(format!("terrarium-{world}"))
 }
 
-/// Makes the world's groups with at most `most` processes, and moves this process, and so all that it starts, into them. Where the
-/// machine has no such groups nothing happens.
+/// Creates the world's groups with a limit of `most` processes, and moves this process into them.
+/// Does nothing if the host has no such hierarchies.
 pub fn bound(world: &str, most: u64) {
     for hierarchy in hierarchies() {
         let group = group(&hierarchy, world);
@@ -70,7 +75,7 @@ pub fn bound(world: &str, most: u64) {
     }
 }
 
-/// Where a world's own processes are.
+/// Returns the group that contains the world's processes.
 fn leaf(group: &Path) -> PathBuf {
     if is_two() { group.join(INSIDE).join(LEAF) } else { group.join(INSIDE) }
 }
@@ -79,7 +84,7 @@ fn enter(group: &Path) -> io::Result<()> {
     fs::write(leaf(group).join("cgroup.procs"), "0")
 }
 
-/// Gives a group to root of the world, as it is: with its files, and the groups below it.
+/// Makes the world's root the owner of a group, its files and its descendants.
 fn give(group: &Path) {
     let files = fs::read_dir(group)
         .into_iter()
@@ -94,7 +99,7 @@ fn give(group: &Path) {
     }
 }
 
-/// Forbids cgroup namespaces to all user namespaces below this one.
+/// Prevents all descendants of this user namespace from creating cgroup namespaces.
 pub fn forbid() -> Result<()> {
     match fs::write("/proc/sys/user/max_cgroup_namespaces", "0") {
         Err(e) if e.kind() != io::ErrorKind::NotFound => {
@@ -104,7 +109,7 @@ pub fn forbid() -> Result<()> {
     }
 }
 
-/// The world's own groups and where they are seen inside: (the group, the hierarchy's folder).
+/// Returns the groups that are delegated to the world, each with its mount point inside.
 pub fn delegated(world: &str) -> Vec<(PathBuf, PathBuf)> {
     let all = hierarchies()
         .into_iter()
@@ -112,19 +117,20 @@ pub fn delegated(world: &str) -> Vec<(PathBuf, PathBuf)> {
     all.filter(|(group, _)| group.is_dir()).collect()
 }
 
-/// Moves this process, which is about to go inside, into the world's groups.
+/// Moves this process, which is about to enter the world, into the world's groups.
 pub fn join(world: &str) {
     for hierarchy in hierarchies() {
-        let _ = enter(&group(&hierarchy, world)); // a world without groups has no bound either
+        let _ = enter(&group(&hierarchy, world)); // without groups, there is no limit to apply
     }
 }
 
-/// Removes the world's groups, which must be empty of processes.
+/// Removes the world's groups, which must not contain any process.
 pub fn remove(world: &str) {
     hierarchies().iter().for_each(|hierarchy| clear(&group(hierarchy, world)));
 }
 
-/// Removes every group without a process in it or below it: of worlds that were killed. A living world's is never so.
+/// Removes the groups that killed worlds have left. They contain no processes, unlike those of a
+/// running world.
 pub fn heal() {
     for hierarchy in hierarchies() {
         let groups = fs::read_dir(hierarchy).into_iter().flatten().filter_map(io::Result::ok);
@@ -136,13 +142,13 @@ pub fn heal() {
     }
 }
 
-/// Whether no process is in a group or in those below it.
+/// Returns true if a group and its descendants contain no process.
 fn is_deserted(group: &Path) -> bool {
     fs::read(group.join("cgroup.procs")).is_ok_and(|pids| pids.is_empty())
         && below(group).all(|g| is_deserted(&g))
 }
 
-/// The groups right below one.
+/// Returns the children of a group.
 fn below(group: &Path) -> impl Iterator<Item = PathBuf> {
     let entries = fs::read_dir(group).into_iter().flatten().filter_map(io::Result::ok);
     entries
@@ -150,7 +156,7 @@ fn below(group: &Path) -> impl Iterator<Item = PathBuf> {
         .map(|entry| entry.path())
 }
 
-/// Removes a group with those below it; one that has processes stays.
+/// Removes a group and its descendants, except those that contain processes.
 fn clear(group: &Path) {
     below(group).for_each(|group| clear(&group));
     let _ = fs::remove_dir(group);

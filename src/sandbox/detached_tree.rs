@@ -1,8 +1,14 @@
-//! Taking a part of the host's tree, and putting it into the world (open_tree(2), mount_setattr(2), move_mount(2)).
+//! Detached mount trees, which carry parts of the host's file system into a world. See
+//! open_tree(2), mount_setattr(2) and move_mount(2).
 //!
-//! What was taken is held by its descriptor: no name can change it any more. So a root is made in three steps that close a
-//! whole class of ways out: *take* everything from the host, by names that the world cannot write; *leave* the host's tree;
-//! then *put* things in their places, when every name, and every link that somebody planted, leads into the world alone.
+//! A detached tree is held by a descriptor, so renaming or replacing a path cannot affect it. A
+//! root file system is therefore built in three steps, which rule out escapes through symbolic
+//! links:
+//!
+//! 1. *Take* everything from the host, using only paths that the world cannot modify.
+//! 2. *Leave* the host's file system.
+//! 3. *Put* the trees in place. By now every path, and every planted link, resolves inside the
+//!    world.
 
 use std::ffi::CStr;
 use std::fs::{self, File};
@@ -13,12 +19,14 @@ use std::path::Path;
 
 use nix::NixPath;
 use nix::errno::Errno;
+use nix::mount::{MntFlags, umount2};
 use nix::sys::stat::{SFlag, fstat};
+use nix::unistd::{chdir, fchdir, pivot_root};
 
-use super::{Result, While};
+use super::{Result, While, mounts};
 
 pub const READ_ONLY: u64 = libc::MOUNT_ATTR_RDONLY;
-/// No device and no set-user-id program in it works.
+/// Disables device nodes and set-user-ID programs.
 pub const TAME: u64 = libc::MOUNT_ATTR_NODEV | libc::MOUNT_ATTR_NOSUID;
 
 /// A detached copy of a part of the host's tree.
@@ -26,21 +34,22 @@ pub const TAME: u64 = libc::MOUNT_ATTR_NODEV | libc::MOUNT_ATTR_NOSUID;
 pub struct Tree(OwnedFd);
 
 impl Tree {
-    /// Takes what is at `path`, with everything mounted below. A link at its end is not followed.
+    /// Clones the tree at `path` with all mounts below it. Does not follow a final symbolic link.
     pub fn take(path: &Path, attributes: u64) -> Result<Self> {
-        let taking = || format!("taking {}", path.display());
+        let taking = || format!("cloning the mount at {}", path.display());
         let tree = Self(detach(path, libc::AT_RECURSIVE | libc::AT_SYMLINK_NOFOLLOW).when(taking)?);
         tree.set(attributes, 0).when(taking)?;
         Ok(tree)
     }
 
-    /// Opens it, if it is a file or a terminal.
+    /// Opens the tree, which must be a file or a terminal.
     pub fn open(&self, write: bool) -> io::Result<File> {
         let name = format!("/proc/self/fd/{}", self.0.as_raw_fd());
         File::options().read(true).write(write).custom_flags(libc::O_NOCTTY).open(name)
     }
 
-    /// Shows its files as those of the ids to which a user namespace maps their owners (mount_setattr(2), "ID-mapped mounts").
+    /// Translates the owners of its files through a user namespace. See "ID-mapped mounts" in
+    /// mount_setattr(2).
     pub fn map_ids(&self, namespace: &OwnedFd) -> nix::Result<()> {
         self.set(libc::MOUNT_ATTR_IDMAP, namespace.as_raw_fd().unsigned_abs().into())
     }
@@ -62,18 +71,48 @@ impl Tree {
         Errno::result(done).map(drop)
     }
 
-    /// Puts it at `path`, and makes the place where it is missing.
+    /// Mounts the tree at `path`, creating the mount point if necessary.
     pub fn put(&self, path: &Path) -> Result<()> {
-        let putting = || format!("putting {} in its place", path.display());
+        let putting = || format!("mounting {}", path.display());
         if !path.exists() {
-            self.make_place(path).when(putting)?;
+            self.create_mount_point(path).when(putting)?;
         }
         attach(&self.0, path).when(putting)
     }
 
-    fn make_place(&self, path: &Path) -> io::Result<()> {
-        let kind = SFlag::from_bits_truncate(fstat(&self.0)?.st_mode) & SFlag::S_IFMT;
-        if kind == SFlag::S_IFDIR {
+    /// Like [`Tree::put`], but first moves aside any file or link that is in the way.
+    pub(super) fn put_over(&self, path: &Path) -> Result<()> {
+        if self.is_dir() {
+            mounts::make_mount_point(path)?;
+        } else {
+            path.parent().map_or(Ok(()), mounts::make_mount_point)?;
+            if fs::symlink_metadata(path).is_ok_and(|it| it.is_dir() || it.is_symlink()) {
+                mounts::move_aside(path);
+            }
+        }
+        self.put(path)
+    }
+
+    /// Makes the tree the root of this mount namespace and unmounts the old root. `scratch` serves
+    /// as a temporary mount point.
+    pub(super) fn make_root(&self, scratch: &Path) -> Result<()> {
+        self.put(scratch)?;
+        let switch = || {
+            fchdir(&self.0)?;
+            pivot_root(".", ".")?;
+            umount2(".", MntFlags::MNT_DETACH)?;
+            chdir("/")
+        };
+        switch().when(|| "switching to the new root file system")
+    }
+
+    fn is_dir(&self) -> bool {
+        let kind = |mode| SFlag::from_bits_truncate(mode) & SFlag::S_IFMT;
+        fstat(&self.0).is_ok_and(|found| kind(found.st_mode) == SFlag::S_IFDIR)
+    }
+
+    fn create_mount_point(&self, path: &Path) -> io::Result<()> {
+        if self.is_dir() {
             return fs::create_dir_all(path);
         }
         path.parent().map_or(Ok(()), fs::create_dir_all)?;
@@ -81,7 +120,7 @@ impl Tree {
     }
 }
 
-/// A detached copy of what is mounted at a path; `which` as open_tree(2).
+/// Returns a detached copy of the mount at `path`. `which` holds flags of open_tree(2).
 pub fn detach<P: ?Sized + NixPath>(path: &P, which: libc::c_int) -> nix::Result<OwnedFd> {
     let how = libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC | which.cast_unsigned();
     // SAFETY: the path lives until after the call.

@@ -1,10 +1,12 @@
-//! Joining a world from outside, and waiting for a command as a shell expects.
+//! Joins a world from outside and runs a command there with working job control.
 //!
-//! The keeper's socket tells which process to join: its peer credentials name the keeper's pid as seen from here. One
-//! `setns(2)` on that process's pidfd enters all its namespaces at once, as the same user. The command then runs as a
-//! child inside, in a process group of its own: what it sends to its group (`kill 0`) must not reach whoever called us. On a
-//! terminal its group holds that, as under su(1), and what the keys send reaches it alone; in a pipeline it is given the terminal
-//! when it asks. When it stops, the whole job does.
+//! The peer credentials of the keeper's socket give the keeper's PID. One `setns(2)` call on its
+//! pidfd enters all of its namespaces. The command then runs as a child in its own process group,
+//! so that `kill 0` cannot reach the caller.
+//!
+//! On a terminal, the command's group becomes the foreground group, as under su(1), and only it
+//! receives keyboard signals. In a pipeline, it gets the terminal when it first tries to use it.
+//! When the command is stopped, the whole job stops.
 
 use std::ffi::OsString;
 use std::fs;
@@ -36,14 +38,16 @@ use super::{
     Error, Result, While, cgroup, id_map, in_child, inherited, is_host_root, machines, shims,
     world_folder::Place,
 };
+use crate::i18n::Message;
 
-/// The exit code of our own failures, as env(1) has it.
+/// The exit code for Terrarium's own failures, as in env(1).
 pub const FAILED: u8 = 125;
 
-/// Moves this single-threaded process into the namespaces of the world at `place`; its children will live there.
+/// Moves this single-threaded process into the namespaces of the world at `place`. Only its
+/// children will be in the world's PID namespace.
 pub fn join(place: &Place) -> Result<()> {
-    // Whoever is inside could reach for what this process has open, until it is another program.
-    prctl::set_dumpable(false).when(|| "closing this process to others")?;
+    // Otherwise processes inside could open this process's descriptors through /proc before exec.
+    prctl::set_dumpable(false).when(|| "making this process non-dumpable")?;
     let keeper = keeper(place)?;
     let pidfd = open_pid(keeper)?;
     let spaces = CloneFlags::CLONE_NEWUSER | CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWPID;
@@ -55,17 +59,19 @@ pub fn join(place: &Place) -> Result<()> {
     }
     let pids_of = |process: &str| fs::read_link(format!("/proc/{process}/ns/pid")).ok();
     if pids_of("self") == pids_of(&keeper.to_string()) {
-        return Err(not_running(place)); // the number has passed on to a process of the machine
+        return Err(not_running(place)); // the PID has been reused by a host process
     }
     lend_streams();
     hold_streams_read_only();
     setns(pidfd.as_fd(), spaces).when(|| format!("joining world {}", place.name))
 }
 
-/// Opens the terminal, and files that are only to be read, anew by a mount that is read-only: whoever is inside uses them as before,
-/// but cannot write to such a file, or open any of them to others (chmod(2)).
+/// Reopens the terminal and read-only input files through a read-only mount.
+///
+/// Processes inside can use these streams as usual, but cannot write to an input file or change the
+/// mode of either with chmod(2).
 fn hold_streams_read_only() {
-    // SAFETY: only looked at; a number that is not open is an error.
+    // SAFETY: the descriptors are only inspected; a closed one results in an error.
     let streams = (0..3).map(|fd| unsafe { BorrowedFd::borrow_raw(fd) });
     let is_read = |fd: &BorrowedFd<'_>| {
         let is_file = fstat(fd).is_ok_and(|found| found.st_mode & libc::S_IFMT == libc::S_IFREG);
@@ -82,7 +88,7 @@ fn hold_streams_read_only() {
         let held = Tree::take(&path, READ_ONLY).ok()?.open(!is_read(&fd)).ok()?;
         let (was, is) = (fstat(fd).ok()?, fstat(&held).ok()?);
         if (was.st_dev, was.st_ino) != (is.st_dev, is.st_ino) {
-            return None; // another has its name by now
+            return None; // the path now refers to a different file
         }
         if is_read(&fd) {
             lseek(&held, lseek(fd, 0, Whence::SeekCur).ok()?, Whence::SeekSet).ok()?;
@@ -92,36 +98,37 @@ fn hold_streams_read_only() {
         Some(())
     };
     let own = if geteuid().is_root() { CloneFlags::empty() } else { CloneFlags::CLONE_NEWUSER };
-    // SAFETY: a fork(2) of a process with one thread; the child has other mounts, but the same descriptors.
+    // SAFETY: forks a single-threaded process. The child gets its own mounts but shares the
+    // descriptor table.
     let child =
         unsafe { libc::syscall(libc::SYS_clone, libc::CLONE_FILES | libc::SIGCHLD, 0, 0, 0, 0) };
     if child == 0 {
         if unshare(own | CloneFlags::CLONE_NEWNS).is_ok() {
             streams.into_iter().for_each(|fd| hold(fd).unwrap_or_default());
         }
-        // SAFETY: it ends without running this program's exit handlers.
+        // SAFETY: exits without running this program's exit handlers.
         unsafe { libc::_exit(0) };
     }
     let _ = waitpid(Pid::from_raw(i32::try_from(child).unwrap_or(-1)), None);
 }
 
-/// The process that keeps the world: with it the world ends.
+/// Returns the PID of the world's keeper. The world ends when that process does.
 pub fn keeper(place: &Place) -> Result<i32> {
     let stream = crate::world::client::connect(&place.socket()).map_err(|_| not_running(place))?;
-    Ok(getsockopt(&stream, PeerCredentials).when(|| "asking who keeps the world")?.pid())
+    Ok(getsockopt(&stream, PeerCredentials).when(|| "finding the world's keeper")?.pid())
 }
 
 fn not_running(place: &Place) -> Error {
-    let open = format!("it does not run; `terrarium run --world {}` opens it", place.name);
-    let none = "there is none; `terrarium worlds` lists them".into();
-    Error::new(format!("world {}", place.name), if place.dir.is_dir() { open } else { none })
+    let id = if place.dir.is_dir() { "sandbox-not-running" } else { "sandbox-no-such-world" };
+    let world = Message::new("sandbox-world").with("name", &place.name);
+    Error::new(world.to_string(), Message::new(id).with("name", &place.name))
 }
 
-/// As the machine's root: lets the world's root open by name (`/dev/stderr`) the pipes that he is given, and a terminal that is
-/// root's own.
+/// If the caller is the host's root, gives its pipes and a root-owned terminal to the world's root,
+/// so that they can be opened by a name such as `/dev/stderr`.
 fn lend_streams() {
     for fd in (0..3).filter(|_| is_host_root()) {
-        // SAFETY: only looked at, and given away; a number that is not open is an error.
+        // SAFETY: the descriptor is not closed here; a closed one results in an error.
         let stream = unsafe { BorrowedFd::borrow_raw(fd) };
         let ours = |found: libc::stat| {
             found.st_mode & libc::S_IFMT == libc::S_IFIFO
@@ -133,7 +140,7 @@ fn lend_streams() {
     }
 }
 
-/// A descriptor for a process, readable when it has ended.
+/// Returns a pidfd, which becomes readable when the process exits.
 pub fn open_pid(pid: libc::pid_t) -> Result<OwnedFd> {
     // SAFETY: plain numbers in, a new descriptor or an error out.
     let fd = unsafe { libc::syscall(libc::SYS_pidfd_open, pid, 0) };
@@ -142,8 +149,10 @@ pub fn open_pid(pid: libc::pid_t) -> Result<OwnedFd> {
     Ok(unsafe { OwnedFd::from_raw_fd(i32::try_from(fd).unwrap_or(-1)) })
 }
 
-/// Runs a command (a shell if there is none) as a child of this process, which has joined `world`, in `dir`. Gives its exit status: the
-/// command's own, 126 or 127 as env(1), or 128 and the signal that ended it.
+/// Runs a command, or a shell if `argv` is empty, in `dir`. This process must have joined `world`.
+///
+/// Returns the command's exit code, 126 or 127 as env(1) does, or 128 plus the number of the signal
+/// that killed it.
 pub fn run(argv: &[OsString], dir: &Path, world: &str) -> Result<u8> {
     let signals = forwarded();
     signals.thread_block().when(|| "blocking signals")?;
@@ -156,12 +165,13 @@ pub fn run(argv: &[OsString], dir: &Path, world: &str) -> Result<u8> {
         }
         exec(argv, dir, world)
     })?;
-    let _ = setpgid(child, child); // here too: it may be the first to come so far
+    let _ = setpgid(child, child); // the child does this too; either may run first
     let mut group = if on_terminal { Group::Foreground } else { Group::Own };
     let code = wait_for(child, &mut group);
     if group == Group::Foreground {
         give_terminal(getpgrp());
-        // Who was killed, as all are when the world ends, could not put the terminal back.
+        // A command that was killed, for example because the world ended, could not restore the
+        // terminal itself.
         give_back(
             settings.as_ref(),
             code.as_ref().is_ok_and(|code| *code == 128 + Signal::SIGKILL as u8),
@@ -173,15 +183,15 @@ pub fn run(argv: &[OsString], dir: &Path, world: &str) -> Result<u8> {
 /// The process group of a child.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Group {
-    /// Ours: the keys reach it as they reach us.
+    /// The child is in our group and receives keyboard signals directly.
     Ours,
-    /// One of its own, behind ours.
+    /// The child has its own group, in the background.
     Own,
-    /// One of its own, which was given the terminal.
+    /// The child has its own group, which is the terminal's foreground group.
     Foreground,
 }
 
-/// Whether the terminal is ours alone to give: in a pipeline it belongs to the others too.
+/// Returns true if we may hand over the terminal. In a pipeline, other commands use it too.
 fn has_terminal() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal() && holds_terminal()
 }
@@ -191,60 +201,66 @@ fn holds_terminal() -> bool {
     terminal().is_some_and(|terminal| tcgetpgrp(terminal).is_ok_and(|group| group == getpgrp()))
 }
 
-/// The first of our three streams that is a terminal.
+/// Returns the first standard stream that is a terminal.
 fn terminal() -> Option<BorrowedFd<'static>> {
-    // SAFETY: only asked and told; a number that is not open is an error.
+    // SAFETY: the descriptors are not closed here; a closed one results in an error.
     let mut streams = (0..3).map(|fd| unsafe { BorrowedFd::borrow_raw(fd) });
     streams.find(|stream| isatty(stream).unwrap_or(false))
 }
 
-/// What programs of a whole screen turn on, turned off: the second screen, hidden cursors, marked pastes, the mouse, other keys. To
-/// leave the second screen from the first one would move the cursor, so it is entered before.
-const PLAIN: &str = "\x1b[?1049h\x1b[?1049l\x1b[?25h\x1b[?1;1000;1002;1003;1006;2004l\x1b>\x1b[0m";
+/// Turns off the modes of full-screen programs: alternate screen, hidden cursor, bracketed paste,
+/// mouse reports and application keys. It enters the alternate screen first, because leaving it
+/// while on the main screen would move the cursor.
+const RESET_MODES: &str = "\x1b[?1049h\x1b[?1049l\x1b[?25h\x1b[?1;1000;1002;1003;1006;2004l\x1b>\x1b[0m";
 
-/// Gives the terminal back with the settings that it had; `plain`: also after a program that could not leave its screen.
+/// Restores the terminal's settings. With `plain`, also turns off the modes that a killed
+/// full-screen program may have left on.
 pub fn give_back(settings: Option<&Termios>, plain: bool) {
     let Some(terminal) = terminal() else { return };
     let _ = settings.map(|settings| tcsetattr(terminal, SetArg::TCSADRAIN, settings));
-    let _ = plain.then(|| write(terminal, format!("{PLAIN}\r\n").as_bytes()));
+    let _ = plain.then(|| write(terminal, format!("{RESET_MODES}\r\n").as_bytes()));
 }
 
-/// How long a terminal may take to answer. It may be far away.
-const ANSWER: Duration = Duration::from_secs(1);
+/// How long to wait for a terminal's reply. The terminal may be remote.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Forgets what the terminal answered to those who were inside, for the shell outside would take it for typed. It answers in turn: so it
-/// is asked where the cursor is, at places that nobody inside could foresee, and what comes before the answer is thrown away, with what
-/// was typed ahead. The last place is its corner: that is its size, whatever was set inside.
+/// Discards the terminal's replies to queries from inside the world, which the outer shell would
+/// read as typed input.
+///
+/// A terminal replies in order. So this moves the cursor to random positions, which no process
+/// inside could predict, asks for each position, and discards all input before the replies,
+/// including type-ahead. The last position is the bottom right corner, which gives the real size
+/// even if a process inside has changed the recorded one.
 pub fn forget_answers() {
-    // Without a word from it: what is there by now.
+    // A dumb terminal does not reply, so discard only the input that is already waiting.
     let is_dumb = std::env::var_os("TERM").is_none_or(|term| term == "dumb");
-    let patience = if is_dumb { Duration::ZERO } else { ANSWER };
-    // In a pipeline the others read it too.
+    let timeout = if is_dumb { Duration::ZERO } else { REPLY_TIMEOUT };
+    // In a pipeline, other commands read the terminal too.
     let is_piped =
         fstat(std::io::stdout()).is_ok_and(|out| out.st_mode & libc::S_IFMT == libc::S_IFIFO);
     let Some(terminal) = terminal().filter(|_| holds_terminal() && !is_piped) else { return };
     let Ok(settings) = tcgetattr(terminal) else { return };
-    let _ = tcflow(terminal, FlowArg::TCOON); // somebody inside may have held its output
+    let _ = tcflow(terminal, FlowArg::TCOON); // a process inside may have suspended output
     let mut raw = settings.clone();
     cfmakeraw(&mut raw);
     let _ = tcsetattr(terminal, SetArg::TCSANOW, &raw);
-    let columns = rand::random::<[u8; 6]>().map(|chance| chance % 16 + 1).into_iter();
+    let columns = rand::random::<[u8; 6]>().map(|byte| byte % 16 + 1).into_iter();
     let (asked, answer): (String, String) = columns
         .map(|column| (format!("\x1b[1;{column}H\x1b[6n"), format!("\x1b[1;{column}R")))
         .unzip();
-    let question = format!("{PLAIN}\x1b7\x1b[?6l{asked}\x1b[999;999H\x1b[6n\x1b8");
+    let question = format!("{RESET_MODES}\x1b7\x1b[?6l{asked}\x1b[999;999H\x1b[6n\x1b8");
     let _ = (!is_dumb).then(|| write(terminal, question.as_bytes()));
-    let (begun, mut heard, mut bytes) = (Instant::now(), String::new(), [0; 4096]);
+    let (begun, mut input, mut bytes) = (Instant::now(), String::new(), [0; 4096]);
     let corner = loop {
-        let left = PollTimeout::try_from(patience.saturating_sub(begun.elapsed()))
+        let left = PollTimeout::try_from(timeout.saturating_sub(begun.elapsed()))
             .unwrap_or(PollTimeout::ZERO);
         if !poll(&mut [PollFd::new(terminal, PollFlags::POLLIN)], left).is_ok_and(|ready| ready > 0)
         {
             break None;
         }
         let Ok(count @ 1..) = read(terminal, &mut bytes) else { break None };
-        heard += &String::from_utf8_lossy(&bytes[..count]);
-        let last = heard
+        input += &String::from_utf8_lossy(&bytes[..count]);
+        let last = input
             .split_once(&answer)
             .and_then(|(_, last)| last.strip_prefix("\x1b[")?.split_once('R'));
         if let Some((corner, _)) = last {
@@ -269,7 +285,7 @@ pub fn forget_answers() {
     );
 }
 
-/// Makes `group` the terminal's foreground group, from wherever we are.
+/// Makes `group` the terminal's foreground group, even if this process is in the background.
 fn give_terminal(group: Pid) {
     let background = SigSet::from_iter([Signal::SIGTTOU]);
     let _ = background.thread_block();
@@ -277,11 +293,11 @@ fn give_terminal(group: Pid) {
     let _ = background.thread_unblock();
 }
 
-/// Becomes the command. Returns the exit code only when that failed.
+/// Replaces this process with the command. Returns an exit code only on failure.
 fn exec(argv: &[OsString], dir: &Path, world: &str) -> u8 {
     let _ = forwarded().thread_unblock();
     let there =
-        || chdir(dir).when(|| format!("the folder {}, as it is seen inside", dir.display()));
+        || chdir(dir).when(|| format!("entering {} inside the world", dir.display()));
     if let Err(error) = pass().and_then(|()| there()) {
         eprintln!("terrarium: {error}");
         return FAILED;
@@ -294,9 +310,9 @@ fn exec(argv: &[OsString], dir: &Path, world: &str) -> u8 {
     if reason == Errno::ENOENT { 127 } else { 126 }
 }
 
-/// Goes through the door; as root of the world, whoever we were outside.
+/// Applies the restrictions of [`inherited`] and switches to the world's root user.
 fn pass() -> Result<()> {
-    inherited::close_the_rest().when(|| "closing what was inherited")?;
+    inherited::close_the_rest().when(|| "closing inherited descriptors")?;
     if !geteuid().is_root() {
         id_map::become_root()?;
     }
@@ -309,13 +325,13 @@ fn shell() -> OsString {
     own.or_else(bash).unwrap_or_else(|| "/bin/sh".into())
 }
 
-/// What a shell without a prompt of its own says before each line: which machine, and where. (A bare `#` leaves a student
-/// in the dark; bash's start files have the last word.)
+/// Returns the default prompt, which shows the machine and the directory. A bare `#` would confuse
+/// students. Bash's startup files may override it.
 pub fn prompt(machine: &str) -> String {
     format!("{machine}:$PWD# ")
 }
 
-/// Where commands are looked for inside: our own names first, the caller's folders last.
+/// Returns the `PATH` inside a world: the shims first, the caller's folders last.
 pub fn path() -> OsString {
     let mut path =
         format!("{}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:", shims::BIN)
@@ -324,7 +340,7 @@ pub fn path() -> OsString {
     OsString::from_vec(path)
 }
 
-/// The caller's environment as root of the world sees it.
+/// Returns the caller's environment, adjusted for the world's root user.
 fn environment(world: &str) -> Vec<(OsString, OsString)> {
     let stale = [
         "PATH",
@@ -346,7 +362,8 @@ fn environment(world: &str) -> Vec<(OsString, OsString)> {
     kept.chain(new).chain(prompt).chain([("PATH".into(), path())]).collect()
 }
 
-/// Ends this process as the command ended. Of Ctrl-C it dies as well, or the shell outside would go on with its loop.
+/// Returns the command's exit code. If Ctrl-C killed the command, this process dies of SIGINT too;
+/// otherwise a loop in the outer shell would continue.
 pub fn end_as(code: u8, argv: &[OsString]) -> ExitCode {
     if code == 128 + Signal::SIGINT as u8 && !argv.is_empty() {
         // SAFETY: the default action replaces no handler.
@@ -357,7 +374,7 @@ pub fn end_as(code: u8, argv: &[OsString]) -> ExitCode {
     code.into()
 }
 
-/// The signals that [`attend`] takes for the child.
+/// Returns the signals that [`attend`] handles on behalf of the child.
 fn forwarded() -> SigSet {
     SigSet::from_iter([
         Signal::SIGCHLD,
@@ -371,9 +388,12 @@ fn forwarded() -> SigSet {
     ])
 }
 
-/// Does in a child what leads `inside`, and waits for it as a good parent of a terminal's job does: passes signals on, stops when it
-/// stops (with the whole process group, or the user's shell would hang), and gives its exit status, 128 and the signal if one ended
-/// it. Blocks the signals that it takes. The terminal is then again whose it was (see [`lend_streams`]).
+/// Runs `inside` in a child process and waits for it. Returns its exit code, or 128 plus the number
+/// of the signal that killed it.
+///
+/// Signals are blocked here and forwarded to the child. When the child stops, this whole process
+/// group stops too, because the user's shell would hang otherwise. Afterwards the terminal is
+/// returned to its original owner.
 pub fn attend(inside: impl FnOnce() -> u8) -> Result<u8> {
     let was = terminal().and_then(|terminal| Some((terminal, fstat(terminal).ok()?)));
     let code = wait_for(in_child(inside)?, &mut Group::Ours);
@@ -396,13 +416,13 @@ fn wait_for(child: Pid, group: &mut Group) -> Result<u8> {
             WaitStatus::Exited(_, code) => return Ok(u8::try_from(code & 0xff).unwrap_or(FAILED)),
             WaitStatus::Signaled(_, signal, _) => return Ok(128 + signal as u8),
             WaitStatus::Stopped(_, signal) => stop_with(child, signal, group),
-            _ => pass_on(child, *group, wait_signal(&signals)?),
+            _ => forward(child, *group, wait_signal(&signals)?),
         }
     }
 }
 
-/// The child stopped: stop this whole job too, and let the child go on when the job does. But if it only waits for a terminal that
-/// is ours, give it that.
+/// Handles a stopped child: stops this whole job and resumes the child when the job continues. If
+/// the child only needs the terminal and we have it, hands it over instead.
 fn stop_with(child: Pid, signal: Signal, group: &mut Group) {
     let asks = *group == Group::Own && matches!(signal, Signal::SIGTTIN | Signal::SIGTTOU);
     if !(asks && holds_terminal()) {
@@ -415,18 +435,19 @@ fn stop_with(child: Pid, signal: Signal, group: &mut Group) {
         give_terminal(child);
         *group = Group::Foreground;
     } else if *group == Group::Foreground {
-        // The shell outside has it, and keeps it when the job ends.
+        // The outer shell has the terminal now, and keeps it when the job ends.
         *group = Group::Own;
     }
-    let _ = kill(all_of(child, *group), Signal::SIGCONT);
+    let _ = kill(signal_target(child, *group), Signal::SIGCONT);
 }
 
-/// Whom a key's signal is for.
-fn all_of(child: Pid, group: Group) -> Pid {
+/// Returns the target for a keyboard signal: the child, or its group if it has its own.
+fn signal_target(child: Pid, group: Group) -> Pid {
     if group == Group::Ours { child } else { Pid::from_raw(-child.as_raw()) }
 }
 
-/// One signal that came, and whether the kernel sent it for a key of the terminal: then the child has it already.
+/// Waits for a signal. Returns its number and whether the kernel generated it, as it does for a key
+/// such as Ctrl-C.
 fn wait_signal(signals: &SigSet) -> Result<(libc::c_int, bool)> {
     // SAFETY: both pointers are to live values; siginfo_t is plain data that the kernel fills.
     unsafe {
@@ -440,11 +461,11 @@ fn wait_signal(signals: &SigSet) -> Result<(libc::c_int, bool)> {
     }
 }
 
-fn pass_on(child: Pid, group: Group, (number, from_terminal): (libc::c_int, bool)) {
+fn forward(child: Pid, group: Group, (number, from_terminal): (libc::c_int, bool)) {
     if number == libc::SIGCHLD || from_terminal && group == Group::Ours {
         return;
     }
     if let Ok(signal) = Signal::try_from(number) {
-        let _ = kill(if from_terminal { all_of(child, group) } else { child }, signal);
+        let _ = kill(if from_terminal { signal_target(child, group) } else { child }, signal);
     }
 }

@@ -1,11 +1,13 @@
-//! Who inside is whom outside: the maps of a user namespace (user_namespaces(7)).
+//! The user and group ID maps of a world's user namespaces. See user_namespaces(7).
 //!
-//! Inside, the student is uid 0. With `newuidmap` and an entry in /etc/subuid the ids 1…65535 are mapped too, so that
-//! files of several owners can exist; otherwise there is the one id. A map with more than one id may only be written
-//! from outside the namespace: by the parent of its first process, which waits for that.
+//! Inside, the student is UID 0. If the host has `newuidmap` and an entry in /etc/subuid, IDs 1 to
+//! 65535 are mapped too, so that files can have different owners. Otherwise there is only one ID. A
+//! map with several IDs must be written from outside the namespace, so the parent writes it while
+//! the child waits.
 //!
-//! The machine's root is mapped to ids that nobody has ([`NOBODYS`]). Were it mapped to itself, all that the machine leaves to its
-//! root by his number alone (`/proc/sys`, for one) would be open inside.
+//! The host's root is mapped to an unused range of IDs ([`NOBODYS`]). If it were mapped to itself,
+//! everything that the kernel allows to UID 0 by number, such as writing to `/proc/sys`, would be
+//! allowed inside.
 
 use std::fs::{self, File};
 use std::io;
@@ -27,43 +29,47 @@ use nix::unistd::{
 
 use super::{Error, Result, While, code_of};
 
-/// How many ids are mapped where subordinate ids are to be had.
-const RANGE: u32 = 65536;
+/// The number of IDs that are mapped when subordinate IDs are available.
+pub(super) const RANGE: u32 = 65536;
 
-/// The first of [`RANGE`] ids that nobody on a machine has: root in a world that the machine's root opened. SSSD gives accounts ids up to
-/// 2000200000, systemd containers up to 1879048191; from 2147483648 on they are subordinate ids of FreeIPA.
+/// The host ID of root in a world that the host's root opened: the first of 65536 unused IDs.
+///
+/// SSSD assigns IDs up to 2000200000, and systemd gives containers IDs up to 1879048191. FreeIPA's
+/// subordinate IDs start at 2147483648.
 pub const NOBODYS: u32 = 2_100_000_000;
 
 /// How the ids of a new user namespace are mapped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Ids {
-    /// 0 is the caller; 1… are its subordinate ids where it has some (asks newuidmap(1)).
+    /// ID 0 is the caller. Higher IDs are the caller's subordinate IDs, if any (see newuidmap(1)).
     Outer,
-    /// The same ids as in the parent namespace, as many as it has.
+    /// All IDs of the parent namespace are mapped to themselves.
     Same,
-    /// [`NOBODYS`]; the process becomes root among them. For the machine's root.
+    /// The range that starts at [`NOBODYS`], for the host's root. The process switches to ID 0.
     Nobodys,
 }
 
-/// Runs `body` in a child of this process, which has one thread: in the new namespaces `spaces`, and with `ids` in a user namespace of
-/// those. The child dies with this process.
+/// Runs `body` in a child process in the new namespaces `spaces`. With `ids`, the child also gets a
+/// new user namespace.
+///
+/// The caller must be single-threaded. The child is killed when the caller exits.
 pub fn in_namespaces(
     spaces: CloneFlags,
     ids: Option<Ids>,
     body: impl FnOnce() -> u8,
 ) -> Result<Pid> {
-    let (wait, go) = pipe2(OFlag::O_CLOEXEC).when(|| "making a pipe")?;
+    let (wait, go) = pipe2(OFlag::O_CLOEXEC).when(|| "creating a pipe")?;
     let spaces = if ids.is_some() { spaces | CloneFlags::CLONE_NEWUSER } else { spaces };
     // SAFETY: a fork(2) with namespaces; no other thread can hold a lock that the child needs.
     let child = unsafe {
         libc::syscall(libc::SYS_clone, i64::from(spaces.bits() | libc::SIGCHLD), 0, 0, 0, 0)
     };
-    let child = Errno::result(child).when(|| "making namespaces (see `terrarium doctor`)")?;
+    let child = Errno::result(child).when(|| "creating namespaces (see `terrarium doctor`)")?;
     if child == 0 {
-        drop(go); // or it would wait for ever for a parent that died before it could ask to die with it
+        drop(go); // otherwise the read would hang if the parent has already died
         let may_go = set_pdeathsig(Signal::SIGKILL).is_ok() && read(&wait, &mut [0]) == Ok(1);
         let is_ready = may_go && (ids != Some(Ids::Nobodys) || become_root().is_ok());
-        // SAFETY: it ends without running this program's exit handlers.
+        // SAFETY: exits without running this program's exit handlers.
         unsafe { libc::_exit(if is_ready { body() } else { 5 }.into()) }
     }
     let child = Pid::from_raw(i32::try_from(child).unwrap_or(-1));
@@ -72,30 +78,33 @@ pub fn in_namespaces(
     Ok(child)
 }
 
-/// Makes this process root of the user namespace that it is in, where it came in as nobody.
+/// Switches this process, whose IDs are not mapped, to root of its user namespace.
 pub fn become_root() -> Result<()> {
     let becoming = || "becoming root of the world";
     let (uid, gid) = (Uid::from_raw(0), Gid::from_raw(0));
     setgroups(&[]).when(becoming)?;
     setresgid(gid, gid, gid).when(becoming)?;
     setresuid(uid, uid, uid).when(becoming)?;
-    set_pdeathsig(Signal::SIGKILL).when(becoming) // the change has cleared it
+    set_pdeathsig(Signal::SIGKILL).when(becoming) // changing IDs has cleared it
 }
 
-/// A user namespace with [`NOBODYS`] ids, to open a folder of the machine's root by: what is his there is then root's inside.
+/// Returns a user namespace that maps the [`NOBODYS`] range. An ID-mapped mount with it shows files
+/// of the host's root as owned by the world's root.
 pub fn nobodys() -> Result<OwnedFd> {
-    // It is killed before.
+    // The child is killed long before the sleep ends.
     let child =
         in_namespaces(CloneFlags::empty(), Some(Ids::Nobodys), || u8::from(sleep(60) == 0))?;
     let namespace = File::open(format!("/proc/{child}/ns/user"));
     let _ = kill(child, Signal::SIGKILL);
     code_of(child);
-    namespace.map(OwnedFd::from).when(|| "making a user namespace")
+    namespace.map(OwnedFd::from).when(|| "creating a user namespace")
 }
 
-/// What this process makes from now on belongs to root among [`NOBODYS`]. It may do as much as before.
+/// Makes the world's root ([`NOBODYS`]) the owner of files that this process creates from now on.
+/// The process keeps its capabilities.
 pub fn make_for_nobody() -> Result<()> {
-    // The first word of each half is what is in effect, the second what is permitted (capget(2), version 3).
+    // In each half, the first word is the effective set and the second is the permitted set
+    // (capget(2), version 3).
     let (mut header, mut halves) = ([0x2008_0522_u32, 0], [[0_u32; 3]; 2]);
     // SAFETY: plain numbers, and pointers to live values of the sizes that this version has.
     let done = unsafe {
@@ -105,7 +114,7 @@ pub fn make_for_nobody() -> Result<()> {
         halves.iter_mut().for_each(|half| half[0] = half[1]);
         libc::syscall(libc::SYS_capset, header.as_mut_ptr(), halves.as_ptr())
     };
-    Errno::result(done).when(|| "making files for the world").map(drop)
+    Errno::result(done).when(|| "switching the file owner to the world").map(drop)
 }
 
 /// Maps the ids of process `pid`'s new namespace, from outside.
@@ -132,18 +141,19 @@ fn map(pid: Pid, ids: Ids) -> io::Result<()> {
     }
 }
 
-/// Maps the caller and its subordinate ids. Only programs that the machine trusts may.
+/// Maps the caller and its subordinate IDs, which requires the host's set-user-ID helpers.
 fn by_mappers(pid: Pid) -> io::Result<()> {
     let uids = mapper(pid, "newuidmap", "/etc/subuid", geteuid().as_raw())?;
     let gids = mapper(pid, "newgidmap", "/etc/subgid", getegid().as_raw())?;
-    // Each is a program of its own: both run at once.
+    // Run both helpers concurrently to save time.
     let mut run = [uids, gids].map(|mut mapper| mapper.spawn()).into_iter();
     let mapped =
         run.all(|run| run.and_then(|mut run| run.wait()).is_ok_and(|status| status.success()));
     if mapped { Ok(()) } else { Err(io::ErrorKind::PermissionDenied.into()) }
 }
 
-/// newuidmap(1) or newgidmap(1), to be asked for 0 → `own` and 1… → the subordinate ids.
+/// Returns a newuidmap(1) or newgidmap(1) command that maps 0 to `own`, and the IDs from 1 up to
+/// the caller's subordinate IDs.
 fn mapper(pid: Pid, tool: &str, table: &str, own: u32) -> io::Result<Command> {
     let (start, count) = subordinate(table).ok_or(io::ErrorKind::NotFound)?;
     let mut command = Command::new(tool);
@@ -154,7 +164,7 @@ fn mapper(pid: Pid, tool: &str, table: &str, own: u32) -> io::Result<Command> {
     Ok(command)
 }
 
-/// The first range of the caller in a table of subuid(5) form: its start and length.
+/// Returns the start and length of the caller's first range in a subuid(5) file.
 fn subordinate(table: &str) -> Option<(u32, u32)> {
     let user = nix::unistd::User::from_uid(getuid()).ok()??;
     let number = user.uid.to_string();
@@ -166,8 +176,10 @@ fn subordinate(table: &str) -> Option<(u32, u32)> {
     })
 }
 
-/// Whether something in `dir` belongs to a subordinate id of the caller: in a world it was given to another than root, as by `tar x`, and
-/// outside nobody can use or remove it.
+/// Returns true if an entry of `dir` belongs to one of the caller's subordinate IDs.
+///
+/// That happens when a command in a world, such as `tar x`, gives a file to a user other than root.
+/// The caller cannot use or remove such a file outside.
 pub fn is_given_away(dir: &Path) -> bool {
     let found =
         fs::read_dir(dir).into_iter().flatten().filter_map(|entry| entry.ok()?.metadata().ok());
@@ -179,7 +191,7 @@ pub fn is_given_away(dir: &Path) -> bool {
     others.any(|uid| (first..first.saturating_add(count)).contains(&uid))
 }
 
-/// The first subordinate id from which on nobody has any yet.
+/// Returns the first subordinate ID above all ranges that are already assigned.
 pub fn first_free() -> u32 {
     let end = |line: &str| {
         let mut numbers = line.split(':').skip(1).map(str::parse::<u32>);
@@ -190,7 +202,7 @@ pub fn first_free() -> u32 {
     tables.iter().flat_map(|table| table.lines()).filter_map(end).max().unwrap_or(0).max(100_000)
 }
 
-/// Removes `dir` with everything in it, as the owner of mapped ids where need be.
+/// Removes `dir` recursively, using a user namespace if some files belong to subordinate IDs.
 pub fn remove_as_owner(dir: &Path) -> Result<()> {
     match remove_tree(dir) {
         Err(e) if e.kind() != io::ErrorKind::NotFound => remove_in_namespace(dir),
@@ -210,14 +222,17 @@ fn remove_in_namespace(dir: &Path) -> Result<()> {
     }
 }
 
-/// The body of the hidden verb `remove-world`: as the owner of the mapped ids, removes `dir`. Gives the exit code.
+/// Runs the hidden subcommand `remove-world`, which removes `dir` as the owner of the mapped IDs.
+/// Returns its exit code.
 pub fn remove_world(dir: &Path) -> Result<u8> {
     let ids = (!super::is_host_root()).then_some(Ids::Outer);
     in_namespaces(CloneFlags::empty(), ids, || u8::from(remove_tree(dir).is_err())).map(code_of)
 }
 
-/// Removes a tree however deep it is. Whoever descends needs a descriptor or a longer path for each step, so nobody does: what
-/// lies in a folder is brought up to the top before the folder goes.
+/// Removes a tree of any depth.
+///
+/// Recursion would need one more descriptor, or a longer path, for each level. Instead, the
+/// subdirectories of each directory are moved to the top before that directory is removed.
 pub fn remove_tree(top: &Path) -> io::Result<()> {
     let mut number = 0_u64;
     loop {
@@ -229,7 +244,7 @@ pub fn remove_tree(top: &Path) -> io::Result<()> {
             for inner in
                 remove_files(&folder)?.into_iter().filter(|inner| fs::remove_dir(inner).is_err())
             {
-                // Overlayfs leaves folders that nobody may read or move.
+                // Overlayfs leaves directories with mode 0, which cannot be read or moved.
                 let _ = fs::set_permissions(&inner, fs::Permissions::from_mode(0o700));
                 let free = std::iter::repeat_with(|| {
                     number += 1;
@@ -243,7 +258,7 @@ pub fn remove_tree(top: &Path) -> io::Result<()> {
     }
 }
 
-/// Removes what is no folder in `dir`; gives the folders.
+/// Removes all entries of `dir` that are not directories, and returns the directories.
 fn remove_files(dir: &Path) -> io::Result<Vec<PathBuf>> {
     let mut folders = Vec::new();
     for entry in fs::read_dir(dir)? {
@@ -259,9 +274,9 @@ fn remove_files(dir: &Path) -> io::Result<Vec<PathBuf>> {
 
 #[cfg(test)]
 mod tests {
-    /// A tree deeper than a path can name, and than a process may have descriptors, goes too.
+    /// The tree is deeper than both the maximum path length and the descriptor limit.
     #[test]
-    fn no_tree_is_too_deep() {
+    fn a_very_deep_tree_is_removed() {
         let home = tempfile::tempdir().unwrap();
         let top = home.path().join("top");
         for depth in 0..3000 {

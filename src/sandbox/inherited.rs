@@ -1,10 +1,12 @@
-//! The door: what every process leaves behind before it is inside, whichever way it comes ([`super::init`], [`super::enter`]).
+//! What every process gives up before it enters a world, through [`super::init`] or
+//! [`super::enter`].
 //!
-//! * Descriptors: only standard input, output and error go in, and none of them may be a folder, for every folder leads on
-//!   to the one above it.
-//! * The session keyring (session-keyring(7)): where a login keeps its keys. It is inherited through every namespace.
-//! * The right to leave a core(5): many machines start a program of their own, as root, for each that crashes.
-//! * What [`seccomp`] refuses.
+//! * Descriptors. Only standard input, output and error are kept. None of them may be a directory,
+//!   because `..` would lead from there to the rest of the host.
+//! * The session keyring (session-keyring(7)), which holds the keys of the login and is inherited
+//!   across all namespaces.
+//! * Core dumps (core(5)), because many hosts run a handler as root for each crash.
+//! * The system calls that [`seccomp`] blocks.
 
 use std::fs::File;
 use std::io;
@@ -17,32 +19,35 @@ use nix::sys::stat::{Mode, SFlag, fstat};
 use nix::unistd::{chdir, dup2_stderr, dup2_stdin, dup2_stdout, setsid};
 
 use super::{Error, Result, seccomp};
+use crate::i18n::Message;
 
-/// Goes through the door. Descriptors see [`close_the_rest`].
+/// Applies the restrictions listed above. Call [`close_the_rest`] as well for the descriptors.
 ///
 /// # Errors
-/// What could not be left behind; then the process must not go on.
+/// Fails if a restriction cannot be applied. The process must not continue in that case.
 pub fn pass() -> Result<()> {
     for fd in 0..3 {
-        // SAFETY: only looked at; a number that is not open is an error.
+        // SAFETY: the descriptor is only inspected; a closed one results in an error.
         let found = fstat(unsafe { BorrowedFd::borrow_raw(fd) });
         if found.is_ok_and(|found| {
             SFlag::from_bits_truncate(found.st_mode) & SFlag::S_IFMT == SFlag::S_IFDIR
         }) {
             return Err(Error::new(
                 format!("descriptor {fd}"),
-                "it is a folder of this machine, which would lead out",
+                Message::new("sandbox-directory-stream"),
             ));
         }
     }
-    // No other limit stops that program, and 0 does not. Whose own is 0 for good cannot have it.
+    // Only a limit of exactly 1 stops the kernel from running the core handler; 0 does not. The
+    // call fails if the hard limit is already 0.
     let _ = setrlimit(Resource::RLIMIT_CORE, 1, 1);
-    // SAFETY: plain numbers; the null name asks for an anonymous keyring. A kernel without keys has none to hide.
+    // SAFETY: the arguments are plain numbers; a null name requests an anonymous keyring. A failure
+    // means that the kernel has no keyrings to hide.
     unsafe { libc::syscall(libc::SYS_keyctl, libc::KEYCTL_JOIN_SESSION_KEYRING, 0usize) };
     seccomp::put_on()
 }
 
-/// Lets no descriptor but standard input, output and error pass to the next program. May be called between fork and exec.
+/// Marks all descriptors except 0, 1 and 2 close-on-exec. Safe to call between fork and exec.
 pub fn close_the_rest() -> io::Result<()> {
     // SAFETY: plain numbers; nothing is closed before exec.
     let done =
@@ -50,11 +55,12 @@ pub fn close_the_rest() -> io::Result<()> {
     Ok(Errno::result(done).map(drop)?)
 }
 
-/// Closes every descriptor but two, and makes standard input, output and error nothing.
+/// Closes all descriptors except `kept`, and redirects the standard streams to `/dev/null`.
 pub fn keep_only(mut kept: [RawFd; 2]) -> io::Result<()> {
     let nothing = File::options().read(true).write(true).open("/dev/null")?.into_raw_fd();
     kept.sort_unstable();
-    // SAFETY: plain numbers; nobody uses again what is closed here, for this process is a fork that goes its own way.
+    // SAFETY: the arguments are plain numbers. This process is a fork that never returns to the
+    // code that owns the closed descriptors.
     unsafe {
         (0..3).for_each(|fd| _ = libc::dup2(nothing, fd));
         for (first, last) in
@@ -68,20 +74,21 @@ pub fn keep_only(mut kept: [RawFd; 2]) -> io::Result<()> {
 
 /// Lets an open descriptor survive exec. May be called between fork and exec.
 pub fn keep_on_exec(fd: RawFd) -> io::Result<()> {
-    // SAFETY: the descriptor is open; it is borrowed for this call alone.
+    // SAFETY: the descriptor is open, and it is borrowed only for this call.
     let fd = unsafe { BorrowedFd::borrow_raw(fd) };
     fcntl(fd, FcntlArg::F_SETFD(FdFlag::empty()))?;
     Ok(())
 }
 
-/// Makes a descriptor standard input, output and error.
+/// Redirects standard input, output and error to `fd`.
 pub fn stand_on(fd: &OwnedFd) -> nix::Result<()> {
     dup2_stdin(fd)?;
     dup2_stdout(fd)?;
     dup2_stderr(fd)
 }
 
-/// A daemon has no terminal, no folder and no standard streams; nor has a container's first program.
+/// Detaches from the terminal, the working directory and the standard streams, as a daemon or a
+/// container's init does.
 pub fn leave_terminal() -> nix::Result<()> {
     setsid()?;
     chdir("/")?;

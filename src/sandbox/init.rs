@@ -1,7 +1,7 @@
-//! Pid 1 of the world: starts the keeper, reaps, and ends when the outermost process does.
+//! PID 1 of the world: starts the keeper, reaps orphans, and exits when the outermost process does.
 //!
-//! It does nothing else, so nothing can go wrong in it. When it ends, in whatever way, the kernel ends every process of
-//! the world.
+//! It does as little as possible, because the kernel kills every process of the world when it
+//! exits.
 
 use std::ffi::{CString, OsString};
 use std::fs;
@@ -16,24 +16,27 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::sys::signalfd::{SfdFlags, SignalFd};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
-use nix::unistd::{Pid, execv, sethostname};
+use nix::unistd::{Pid, execv};
 
-use super::{Result, While, inherited, machines, private_root, shims};
+use super::{Result, While, inherited, machines, private_root, shims, system_files};
 
-/// Turns this process, the first of the inner namespaces, into the world's init. Does not return on success.
+/// Turns this process, the first in the inner namespaces, into the world's init. Returns only on
+/// failure.
 pub fn become_init(
     name: &str,
     seed: u64,
     [alive, ready]: [RawFd; 2],
     socket: &OwnedFd,
 ) -> Result<u8> {
-    sethostname(machines::HOME_MACHINE).when(|| "setting the hostname")?;
     private_root::mount_proc(Path::new("/proc"))?;
+    system_files::set_host_name(machines::HOME_MACHINE)?;
+    // Only `/sys/fs/aufs` is missing if this fails.
+    let _ = system_files::add_aufs_to_sysfs();
     inherited::pass()?;
     let program =
         CString::new(format!("{}/terrarium", shims::BIN)).expect("no zero byte in our own path");
     let fds = [alive, ready, socket.as_raw_fd()];
-    fds.iter().try_for_each(|fd| inherited::keep_on_exec(*fd)).when(|| "handing its lines down")?;
+    fds.iter().try_for_each(|fd| inherited::keep_on_exec(*fd)).when(|| "passing descriptors to init")?;
     let words = ["terrarium".into(), "init".into(), name.into(), seed.to_string()];
     let args: Vec<CString> = words
         .into_iter()
@@ -46,7 +49,7 @@ pub fn become_init(
     }
 }
 
-/// The body of the hidden verb `init`. Gives the exit code.
+/// Runs the hidden subcommand `init` and returns its exit code.
 pub fn main(args: &[OsString]) -> u8 {
     let words: Vec<&str> = args.iter().filter_map(|arg| arg.to_str()).collect();
     let [name, seed, fds @ ..] = &words[..] else { return 2 };
@@ -59,13 +62,13 @@ fn run(name: &str, seed: &str, alive: RawFd, keepers: [RawFd; 2]) -> Result<u8> 
     let signals = SigSet::from_iter([Signal::SIGCHLD, Signal::SIGTERM]);
     signals.thread_block().when(|| "blocking signals")?;
     let caught = SignalFd::with_flags(&signals, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)
-        .when(|| "making a signalfd")?;
-    // SAFETY: it was handed down to this process and stays open as long as that runs.
+        .when(|| "creating a signalfd")?;
+    // SAFETY: this process inherited the descriptor and never closes it.
     let alive = unsafe { BorrowedFd::borrow_raw(alive) };
-    fcntl(alive, FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC)).when(|| "keeping the line to ourselves")?;
+    fcntl(alive, FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC)).when(|| "setting close-on-exec")?;
     let keeper = start_keeper(name, seed, keepers)?;
     for fd in keepers {
-        // SAFETY: the keeper has its own copy; nobody uses this one again.
+        // SAFETY: the keeper has its own copy, and this one is not used again.
         drop(unsafe { OwnedFd::from_raw_fd(fd) });
     }
     let keeper = Pid::from_raw(keeper.id().cast_signed());
@@ -79,7 +82,7 @@ fn run(name: &str, seed: &str, alive: RawFd, keepers: [RawFd; 2]) -> Result<u8> 
             polled => drop(polled.when(|| "waiting")?),
         }
         if watched[1].revents().is_some_and(|events| !events.is_empty()) {
-            let_finish(keeper, &caught);
+            stop_keeper(keeper, &caught);
             return Ok(0);
         }
         while let Ok(Some(signal)) = caught.read_signal() {
@@ -93,15 +96,15 @@ fn run(name: &str, seed: &str, alive: RawFd, keepers: [RawFd; 2]) -> Result<u8> 
     }
 }
 
-/// How long the keeper may take to write down what it knows when the world closes.
-const LAST_WORDS: u16 = 500;
+/// How long the keeper may take to flush its journal when the world closes, in milliseconds.
+const KEEPER_EXIT_MS: u16 = 500;
 
-/// Tells the keeper that the world closes and gives it a moment.
-fn let_finish(keeper: Pid, caught: &SignalFd) {
+/// Asks the keeper to exit and waits briefly for it.
+fn stop_keeper(keeper: Pid, caught: &SignalFd) {
     let _ = kill(keeper, Signal::SIGTERM);
     while !reap(keeper) {
         let mut watched = [PollFd::new(std::os::fd::AsFd::as_fd(caught), PollFlags::POLLIN)];
-        if !poll(&mut watched, LAST_WORDS).is_ok_and(|ready| ready > 0) {
+        if !poll(&mut watched, KEEPER_EXIT_MS).is_ok_and(|ready| ready > 0) {
             return;
         }
         let _ = caught.read_signal();
@@ -113,7 +116,7 @@ fn start_keeper(name: &str, seed: &str, fds: [RawFd; 2]) -> Result<Child> {
     command.arg0("terrarium").args(["keeper", name, seed]).args(fds.map(|fd| fd.to_string()));
     command.stderr(
         fs::File::create_new("/run/terrarium/world/log/keeper.log")
-            .when(|| "making the keeper's log")?,
+            .when(|| "creating the keeper's log")?,
     );
     // SAFETY: only async-signal-safe calls between fork and exec.
     unsafe {
@@ -126,7 +129,7 @@ fn start_keeper(name: &str, seed: &str, fds: [RawFd; 2]) -> Result<Child> {
     command.spawn().when(|| "starting the keeper")
 }
 
-/// Reaps every child that ended; tells whether the keeper was among them.
+/// Reaps every child that has exited. Returns true if the keeper was one of them.
 fn reap(keeper: Pid) -> bool {
     let mut keeper_ended = false;
     while let Ok(status) = waitpid(None, Some(WaitPidFlag::WNOHANG)) {

@@ -1,13 +1,18 @@
-//! The outer stage: from the host into the world.
+//! The outer stage: starts a world from the host.
 //!
-//! [`open`] forks the launcher and waits until the world's keeper listens. Two lines tie them together. On the pipe `ready` its stages
-//! write why they failed, or `ready`. Of the socket pair `alive` the opener holds one end, and the guard and init see that end close.
-//! A pipe would not do: whoever is inside can open its other end again by way of `/proc`, and outlive the opener.
+//! [`open`] forks the launcher and waits until the world's keeper is listening. Two channels
+//! connect the opener to the world:
 //!
-//! The launcher stays as the *guard*, in the host's namespaces. When the opener ends, in whatever way, it gives the world a moment to
-//! write down what it knows, ends it, and removes what it leaves on the host: the folder of a world made for one command, and root's
-//! control group. Killed itself, it takes the world along, and the opener cleans up; only when both are killed something is left, on
-//! disk alone, and the next start heals it.
+//! * On the pipe `ready`, the stages write either `ready` or the reason why they failed.
+//! * The opener holds one end of the socket pair `alive`, and the guard and init watch for that end
+//!   to close. A pipe would not work here: a process inside could reopen the opener's end through
+//!   `/proc` and keep the world alive.
+//!
+//! The launcher stays in the host's namespaces as the *guard*. When the opener exits for any
+//! reason, the guard gives the world a moment to flush its journal, kills it, and removes what it
+//! left on the host: the folder of a temporary world, and root's cgroup. If the guard is killed,
+//! the world dies with it and the opener cleans up. If both are killed, only files remain, and the
+//! next start removes them.
 
 use std::fs::File;
 use std::io::Read;
@@ -29,36 +34,39 @@ use nix::unistd::{self, Pid, setsid};
 
 use super::{
     Error, Result, While, cgroup, code_of, enter, id_map, id_map::Ids, in_child, inherited, init,
-    is_host_root, machines, own_exe, private_root::Root, world_folder::Place,
+    is_host_root, machines, old_layout, own_exe, private_root::Root, world_folder::Place,
 };
+use crate::i18n::Message;
 
 #[derive(Debug, Clone)]
 pub struct Spec {
-    /// The world's place; claimed by the opener.
+    /// The world's folder, which the opener has locked.
     pub place: Place,
     /// The seed of everything random in the world.
     pub seed: u64,
-    /// The host's folder that stays writable at its own path.
+    /// The host folder that is writable inside, at the same path.
     pub work: Option<PathBuf>,
-    /// Folders of the host that can be read, at their own paths.
+    /// Host folders that are readable inside, at the same paths.
     pub see: Vec<PathBuf>,
 }
 
-/// A world that runs. It ends when this is dropped, or when the process that holds it ends in any way.
+/// A running world. It ends when this value is dropped or when the owning process exits.
 #[derive(Debug)]
 pub struct Opened {
     launcher: Pid,
-    /// None where it runs on the host itself, without namespaces.
+    /// `None` if the world runs directly on the host, without namespaces.
     alive: Option<OwnedFd>,
     pub place: Place,
 }
 
 /// Opens a world and waits until its keeper listens.
 pub fn open(spec: &Spec) -> Result<Opened> {
-    // SAFETY: this process has one thread. In the shell of a world on the machine itself this names that one's keeper.
+    // SAFETY: this process has one thread. The variable is set in the shell of a world without
+    // namespaces, where it refers to that other world's keeper.
     unsafe { std::env::remove_var("TERRARIUM_KEEPER") };
+    old_layout::upgrade(&spec.place)?;
     let pair = socketpair(AddressFamily::Unix, SockType::Stream, None, SockFlag::SOCK_CLOEXEC);
-    let (alive_inside, alive) = pair.when(|| "making a socket pair")?;
+    let (alive_inside, alive) = pair.when(|| "creating a socket pair")?;
     let (ready, ready_inside) = pipe_pair()?;
     let launcher = in_child(|| {
         launch(spec, [&alive_inside, &ready_inside].map(AsRawFd::as_raw_fd)).unwrap_or(5)
@@ -67,9 +75,11 @@ pub fn open(spec: &Spec) -> Result<Opened> {
     wait_ready(spec, launcher, Some(alive), ready)
 }
 
-/// Opens a world where namespaces are refused: its keeper and nodes run on the host itself, on loopback addresses of their
-/// own (`loopback`, three bytes), and end with this process. Raft labs need no more.
-#[allow(clippy::zombie_processes, reason = "it is waited for by its number")]
+/// Opens a world on a host that refuses namespaces, which is enough for the Raft labs.
+///
+/// The keeper and the nodes run directly on the host and end with this process. `loopback` is the
+/// first three bytes of their addresses.
+#[allow(clippy::zombie_processes, reason = "the child is reaped by its PID")]
 pub fn open_on_host(spec: &Spec, loopback: &str) -> Result<Opened> {
     let (ready, ready_inside) = pipe_pair()?;
     let own = spec.place.on_host()?;
@@ -97,7 +107,7 @@ pub fn open_on_host(spec: &Spec, loopback: &str) -> Result<Opened> {
     wait_ready(spec, Pid::from_raw(keeper.id().cast_signed()), None, ready)
 }
 
-/// Reads on `ready` what became of a world.
+/// Reads from `ready` whether the world has started.
 fn wait_ready(
     spec: &Spec,
     launcher: Pid,
@@ -105,20 +115,20 @@ fn wait_ready(
     ready: OwnedFd,
 ) -> Result<Opened> {
     let opened = Opened { launcher, alive, place: spec.place.clone() };
-    let mut said = String::new();
-    File::from(ready).read_to_string(&mut said).when(|| "waiting for the world")?;
-    match said.lines().next() {
+    let mut reply = String::new();
+    File::from(ready).read_to_string(&mut reply).when(|| "waiting for the world")?;
+    match reply.lines().next() {
         Some("ready") => Ok(opened),
-        Some(reason) => Err(Error::new("opening the world", reason)),
+        Some(reason) => Err(Error::new(Message::new("sandbox-cannot-open").to_string(), reason)),
         None => Err(Error::new(
-            "opening the world",
-            "it ended before it was ready; see `terrarium doctor`",
+            Message::new("sandbox-cannot-open").to_string(),
+            Message::new("sandbox-ended-early"),
         )),
     }
 }
 
 impl Opened {
-    /// Whether the world still lives; its keeper may have been killed.
+    /// Returns true if the world is still running. It ends early if its keeper is killed.
     pub fn is_alive(&mut self) -> bool {
         waitpid(self.launcher, Some(WaitPidFlag::WNOHANG)) == Ok(WaitStatus::StillAlive)
     }
@@ -130,36 +140,38 @@ impl Drop for Opened {
             let _ = kill(self.launcher, Signal::SIGTERM);
         }
         code_of(self.launcher);
-        cgroup::remove(&self.place.name); // the guard has done it, unless it was killed
+        cgroup::remove(&self.place.name); // needed only if the guard was killed
     }
 }
 
 fn pipe_pair() -> Result<(OwnedFd, OwnedFd)> {
-    unistd::pipe2(nix::fcntl::OFlag::O_CLOEXEC).when(|| "making a pipe")
+    unistd::pipe2(nix::fcntl::OFlag::O_CLOEXEC).when(|| "creating a pipe")
 }
 
-/// Tells the opener why there is no world.
-fn tell(ready: RawFd, error: &Error) {
+/// Reports to the opener why the world could not start.
+fn report_failure(ready: RawFd, error: &Error) {
     // SAFETY: the opener made this descriptor for us.
     let _ =
         unistd::write(unsafe { BorrowedFd::borrow_raw(ready) }, format!("{error}\n").as_bytes());
 }
 
-/// How long the world may take to end by itself when its opener is gone; a little more than its init takes.
-const MOMENT: u16 = 1000;
+/// How long the world may take to exit after its opener, in milliseconds. This is longer than init
+/// waits for the keeper.
+const EXIT_GRACE_MS: u16 = 1000;
 
-/// Starts the world and guards it until it ends; gives its exit code. Of the world's ends of the two lines, `alive` is hung up once the
-/// opener is gone; `ready` is the world's alone.
+/// Starts the world, guards it until it ends, and returns its exit code.
+///
+/// `alive` and `ready` are the world's ends of the two channels. The guard keeps only `alive`.
 fn launch(spec: &Spec, [alive, ready]: [RawFd; 2]) -> Result<u8> {
     let _ = setsid();
-    SigSet::all().thread_unblock().when(|| "hearing signals")?;
-    inherited::keep_only([alive, ready]).when(|| "closing what was inherited")?;
-    prctl::set_pdeathsig(None::<Signal>).when(|| "outliving the opener")?;
-    let world = outer_stage(spec, [alive, ready]).inspect_err(|error| tell(ready, error))?;
-    // SAFETY: the opener made this descriptor for us, and we keep it as long as we run.
+    SigSet::all().thread_unblock().when(|| "unblocking signals")?;
+    inherited::keep_only([alive, ready]).when(|| "closing inherited descriptors")?;
+    prctl::set_pdeathsig(None::<Signal>).when(|| "clearing the parent-death signal")?;
+    let world = outer_stage(spec, [alive, ready]).inspect_err(|error| report_failure(ready, error))?;
+    // SAFETY: the opener made this descriptor for us, and we never close it.
     let alive = unsafe { BorrowedFd::borrow_raw(alive) };
     let watched = unistd::close(ready)
-        .when(|| "leaving the pipe to the world")
+        .when(|| "closing the status pipe")
         .and_then(|()| watch(world, alive));
     let code = code_of(world);
     cgroup::remove(&spec.place.name);
@@ -169,13 +181,13 @@ fn launch(spec: &Spec, [alive, ready]: [RawFd; 2]) -> Result<u8> {
     watched.map(|()| code)
 }
 
-/// Waits until the world ends, or the opener: then ends the world after a moment.
+/// Waits until the world or the opener exits. In the second case, kills the world after a moment.
 fn watch(world: Pid, alive: BorrowedFd<'_>) -> Result<()> {
     let ends = enter::open_pid(world.as_raw())?;
     let ended = || PollFd::new(ends.as_fd(), PollFlags::POLLIN);
     wait_for(&mut [ended(), PollFd::new(alive, PollFlags::empty())], PollTimeout::NONE)?;
-    wait_for(&mut [ended()], PollTimeout::from(MOMENT))?;
-    let _ = kill(world, Signal::SIGKILL); // still a child of ours, so nobody else has its number
+    wait_for(&mut [ended()], PollTimeout::from(EXIT_GRACE_MS))?;
+    let _ = kill(world, Signal::SIGKILL); // not reaped yet, so its PID cannot have been reused
     Ok(())
 }
 
@@ -188,10 +200,11 @@ fn wait_for(fds: &mut [PollFd<'_>], at_most: PollTimeout) -> Result<()> {
     }
 }
 
-/// How many processes a world may have: a fork bomb inside stays inside. The kernel (≥ 5.14) counts by user namespace.
+/// The maximum number of processes in a world, which contains a fork bomb. Linux 5.14 and later
+/// count them per user namespace.
 const PROCESSES: u64 = 4096;
 
-fn outer_stage(spec: &Spec, lines: [RawFd; 2]) -> Result<Pid> {
+fn outer_stage(spec: &Spec, channels: [RawFd; 2]) -> Result<Pid> {
     let Spec { place, work, see, .. } = spec;
     umask(Mode::from_bits_truncate(0o022));
     let owner = is_host_root().then(id_map::nobodys).transpose()?;
@@ -207,29 +220,30 @@ fn outer_stage(spec: &Spec, lines: [RawFd; 2]) -> Result<Pid> {
         }
         place.remember_work(work.as_deref())?;
         let socket = Root { place, work: work.as_deref(), see, owner: owner.as_ref() }.enter()?;
-        inner_stage(spec, lines, socket)
+        inner_stage(spec, channels, socket)
     };
     let outer = CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWPID;
     id_map::in_namespaces(outer, (!is_host_root()).then_some(Ids::Outer), || {
-        build().inspect_err(|error| tell(lines[1], error)).unwrap_or(5)
+        build().inspect_err(|error| report_failure(channels[1], error)).unwrap_or(5)
     })
 }
 
-fn inner_stage(spec: &Spec, lines: [RawFd; 2], socket: OwnedFd) -> Result<u8> {
+fn inner_stage(spec: &Spec, channels: [RawFd; 2], socket: OwnedFd) -> Result<u8> {
     let inner = CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWPID | CloneFlags::CLONE_NEWNET;
     let mut inner = inner | CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWIPC;
-    // Whoever owns a cgroup namespace may mount its groups and end all that is in them. An ordinary user's world has no groups of
-    // its own: it lives in the login's, so it gets no such namespace, and can make none.
+    // The owner of a cgroup namespace may mount its cgroups and kill everything in them. An
+    // ordinary user's world lives in the cgroups of the login session, so it gets no such namespace
+    // and is not allowed to create one.
     if is_host_root() {
         inner |= CloneFlags::CLONE_NEWCGROUP
     } else {
         cgroup::forbid()?
     }
     let ids = if is_host_root() { Ids::Nobodys } else { Ids::Same };
-    let begin = || init::become_init(&spec.place.name, spec.seed, lines, &socket);
-    let init = || begin().inspect_err(|error| tell(lines[1], error)).unwrap_or(5);
+    let begin = || init::become_init(&spec.place.name, spec.seed, channels, &socket);
+    let init = || begin().inspect_err(|error| report_failure(channels[1], error)).unwrap_or(5);
     let init = id_map::in_namespaces(inner, Some(ids), init)?;
-    // SAFETY: from here on only the world needs these.
-    drop((unsafe { lines.map(|line| OwnedFd::from_raw_fd(line)) }, socket));
+    // SAFETY: from here on, only the inner stage uses these descriptors.
+    drop((unsafe { channels.map(|fd| OwnedFd::from_raw_fd(fd)) }, socket));
     Ok(code_of(init))
 }

@@ -1,4 +1,4 @@
-//! The machines of the world: their names and addresses, all on the private loopback.
+//! The built-in names and addresses of the world's machines: the Raft nodes and the servers.
 
 use std::fmt::Write as _;
 use std::io;
@@ -7,20 +7,25 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4, TcpListener};
 use super::{Error, Result};
 pub use crate::world::{NODES, SERVERS};
 
-/// The world's own hostname. A shell of the world is a shell on this machine.
+/// The server on which the world's shell runs.
 pub const HOME_MACHINE: &str = "server1";
+
+/// The file that holds the built-in name of the server, which `hostname` does not change.
+pub(super) const IDENTITY: &str = "/run/terrarium-server";
 
 pub const SWITCH_PORT: u16 = 7000;
 
-/// In a world without namespaces: the first three bytes of its addresses on the host's loopback (`127.77.4`).
+/// The environment variable that is set in a world without namespaces. It holds the first three
+/// bytes of the world's addresses on the host's loopback interface, such as `127.77.4`.
 pub const LOOPBACK: &str = "TERRARIUM_LOOPBACK";
 
-/// The address of the link switch: 10.77.2.1.
+/// Returns the address of the link switch: 10.77.2.1.
 pub fn switch() -> Ipv4Addr {
     on_loopback().map_or(Ipv4Addr::new(10, 77, 2, 1), |[a, b, c]| Ipv4Addr::new(a, b, c, 200))
 }
 
-/// Every machine with its address: n1 is 10.77.0.1, server1 is 10.77.1.1. Without namespaces n1 is 127.77.x.1.
+/// Returns every machine with its address: n1 is 10.77.0.1 and server1 is 10.77.1.1. Without
+/// namespaces, n1 is 127.77.x.1.
 pub fn all() -> impl Iterator<Item = (String, Ipv4Addr)> {
     let [a, b, c] = on_loopback().unwrap_or([10, 77, 0]);
     let nodes = (1..=NODES as u8).map(move |i| (format!("n{i}"), Ipv4Addr::new(a, b, c, i)));
@@ -32,7 +37,7 @@ pub fn all() -> impl Iterator<Item = (String, Ipv4Addr)> {
     nodes.chain(servers)
 }
 
-/// The first three bytes of addresses on the host's loopback that nobody uses: `127.77.4`.
+/// Returns the first three bytes of an unused range of loopback addresses, such as `127.77.4`.
 pub fn free_loopback() -> Result<String> {
     let first = std::process::id() % 250;
     let free =
@@ -43,8 +48,10 @@ pub fn free_loopback() -> Result<String> {
         .ok_or_else(|| Error::new("finding free addresses", "all of 127.77.0.0/16 are taken"))
 }
 
-/// Whether a connection may be taken. Without namespaces every user of the machine reaches the world's addresses; so there the other
-/// end must be a process of the same user, as the kernel's table of connections says.
+/// Returns true if a connection may be accepted.
+///
+/// Without namespaces, every user of the host can reach the world's addresses. In that case the
+/// kernel's connection table must show that the other end belongs to the same user.
 pub fn admits(other: SocketAddr, own: io::Result<SocketAddr>) -> bool {
     if on_loopback().is_none() {
         return true;
@@ -67,10 +74,39 @@ fn on_loopback() -> Option<[u8; 3]> {
     bytes.try_into().ok().filter(|bytes: &[u8; 3]| bytes[0] == 127)
 }
 
+/// Returns the names of the servers, starting with server1.
+pub(crate) fn servers() -> impl Iterator<Item = String> {
+    (1..=SERVERS).map(|number| format!("server{number}"))
+}
+
+pub(crate) fn is_server(name: &str) -> bool {
+    servers().any(|server| server == name)
+}
+
+/// Returns the built-in name of the server that this process runs on. Returns `None` in a container
+/// and outside a world.
+pub(crate) fn current_server() -> Option<String> {
+    std::fs::read_to_string(IDENTITY).ok().filter(|name| is_server(name))
+}
+
+/// Returns the built-in name of this server, or else the host name.
+pub(crate) fn current() -> String {
+    let host_name = || nix::unistd::gethostname().unwrap_or_default();
+    current_server().unwrap_or_else(|| host_name().to_string_lossy().into_owned())
+}
+
+/// Returns true if `name` is a valid host name.
+pub(crate) fn is_host_name(name: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
+    (1..=64).contains(&name.len()) && name.chars().all(is_allowed)
+}
+
+/// Returns the address of a machine, given its built-in name.
 pub fn address(name: &str) -> Option<Ipv4Addr> {
     all().find(|(machine, _)| machine == name).map(|(_, address)| address)
 }
 
+/// Returns the initial contents of `/etc/hosts`.
 pub fn hosts_file() -> String {
     let mut text = String::from("127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost\n");
     for (name, address) in all() {

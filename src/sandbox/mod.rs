@@ -1,38 +1,40 @@
-//! # The sandbox: a private world in which the student is root and the host stays untouched
+//! # The sandbox: a private world in which the student is root and the host stays unchanged
 //!
-//! Before anything else a world puts itself into namespaces, in **two stages**:
+//! A world enters its namespaces in **two stages**:
 //!
-//! 1. an outer user, mount and pid namespace builds a private root ([`private_root`]): the host's directories, read-only, and
-//!    the lab's own places (`/var/lib/lxc`, `/data`, `/mnt`, `/srv`, `/tmp`, `/run`, `/etc/hosts`, …), writable;
-//! 2. an inner user, mount, pid, network, uts, ipc and cgroup namespace holds everything that a person touches. Because
-//!    its user namespace is less privileged than the one that made the mounts, the kernel locks them: the read-only
-//!    binds cannot be remounted and nothing can be uncovered. One stage would be no wall.
+//! 1. The outer stage has its own user, mount and PID namespaces. It builds a root file system
+//!    ([`private_root`]) from read-only host directories and the world's writable folders.
+//! 2. The inner stage has its own user, mount, PID, network, UTS and IPC namespaces, and runs
+//!    everything that the user touches. Its user namespace is less privileged than the one that
+//!    made the mounts, so the kernel locks them: they cannot be made writable or be removed. With
+//!    only one stage, the user could undo them.
 //!
-//! The machine's root builds the private root as himself; his inner user namespace has ids that nobody on the machine has ([`id_map`]).
+//! The host's root needs no outer user namespace. Its inner one uses IDs that no host account has
+//! ([`id_map`]), and it also gets a cgroup namespace.
 //!
 //! The processes, from the outside in:
 //!
 //! ```text
-//! terrarium run …            outermost: on the user's terminal, in the host's namespaces. Holds the `alive` pipe.
-//! └ its fork                 guard: waits for both to end, and removes what is left on the host
-//!   └ and that one's         outer stage: pid 1 of the outer pid namespace; builds the root, waits
-//!     └ terrarium init       pid 1 of the world: reaps; ends when the pipe closes, and with it the kernel ends all
-//!       └ terrarium keeper   the world's owner (see `keeper`)
+//! terrarium run …          the opener: on the user's terminal, in the host's namespaces
+//! └ the guard              waits for the opener and the world to exit, then cleans up the host
+//!   └ the outer stage      PID 1 of the outer PID namespace; builds the root and waits
+//!     └ terrarium init     PID 1 of the world; when it exits, the kernel kills everything inside
+//!       └ terrarium keeper the world's supervisor (see `keeper`)
 //! ```
 //!
-//! Each dies with its parent (PDEATHSIG) but the guard, which sees the pipe close. So a world ends with its outermost process,
-//! however that ends: init ends it, the guard does if init does not, and what dies is ended by the kernel.
-//! [`enter`] joins a world from outside: the keeper's socket tells (by its peer credentials) which process to join.
+//! The guard and init both watch a socket that only the opener holds, and the other processes die
+//! with their parents (`PR_SET_PDEATHSIG`). So a world always ends when its opener does.
 //!
-//! * [`world_folder`]: where a world lives on disk. [`detached_tree`]: how a part of the host's tree gets into it. [`machines`]: names and addresses. [`shims`]: the tools that we stand in for.
-//! * [`allowed_folders`]: which folders of the host a world may see. [`launch`]: the outer stage, and the cleaning up; [`id_map`]: who is mapped to whom; [`private_root`]: the private root; [`init`]: pid 1.
-//! * [`enter`]: `setns`, and waiting for a command as a shell expects. [`network`]: loopback and its addresses.
-//! * [`probe`]: what this machine allows. [`inherited`] and [`seccomp`]: what nobody takes along, and what nobody may ask for.
-//! * [`cgroup`]: root's worlds are bounded too.
-//! * [`server`]: a machine of the world with a mount and uts namespace of its own.
+//! Suggested reading order:
 //!
-//! Left out: a list of the system calls that are allowed. The wall is the user namespace; [`seccomp`] refuses the few that reach
-//! around it.
+//! * Opening a world: [`world_folder`], `old_layout`, [`allowed_folders`], [`launch`], [`id_map`],
+//!   [`cgroup`], [`init`]. [`probe`] tests what the host allows.
+//! * The root file system: [`detached_tree`], [`private_root`], `layers`, `system_files`, [`shims`].
+//! * Entering a world: [`enter`], [`inherited`], [`seccomp`].
+//! * The servers: [`machines`], [`server`], [`network`], `names`, `server_processes`, `spare_disk`.
+//!
+//! There is no allowlist of system calls. The user namespace is the security boundary, and
+//! [`seccomp`] blocks only the few calls that bypass it.
 
 pub mod allowed_folders;
 pub mod cgroup;
@@ -42,13 +44,21 @@ pub mod id_map;
 pub mod inherited;
 pub mod init;
 pub mod launch;
+pub(crate) mod layers;
 pub mod machines;
+pub(crate) mod mounts;
+pub(crate) mod names;
+pub(crate) mod netlink;
 pub mod network;
+mod old_layout;
 pub mod private_root;
 pub mod probe;
 pub mod seccomp;
 pub mod server;
+pub(crate) mod server_processes;
 pub mod shims;
+pub(crate) mod spare_disk;
+mod system_files;
 pub mod world_folder;
 
 use std::path::PathBuf;
@@ -58,11 +68,13 @@ use nix::sys::signal::Signal;
 use nix::sys::wait::{WaitStatus, waitpid};
 use nix::unistd::{ForkResult, Pid, fork, getpid, getppid};
 
-/// Why a sandbox could not be made or joined: what was tried, on what, and the system's reason.
+use crate::i18n::Message;
+
+/// An error in creating or joining a sandbox.
 #[derive(Debug, thiserror::Error)]
 #[error("{what}: {reason}")]
 pub struct Error {
-    /// What was being done, with the path or name it was done to.
+    /// The operation that failed, including the path or name involved.
     pub what: String,
     pub reason: String,
 }
@@ -75,9 +87,9 @@ impl Error {
 
 pub type Result<T> = std::result::Result<T, Error>;
 
-/// Says what was being done when a system call failed.
+/// Adds the failed operation to an error.
 pub trait While<T> {
-    /// Turns the error into ours, with `what` evaluated only then.
+    /// Converts the error to an [`Error`]. Calls `what` only on failure.
     fn when<S: Into<String>>(self, what: impl FnOnce() -> S) -> Result<T>;
 }
 
@@ -87,20 +99,24 @@ impl<T, E: std::fmt::Display> While<T> for std::result::Result<T, E> {
     }
 }
 
-/// Runs `body` in a child of this process, which has one thread; the child dies with it. What `body` holds is closed here.
+/// Runs `body` in a child process, which is killed when this single-threaded process exits.
+///
+/// In the parent, the values that `body` owns are dropped.
 pub fn in_child(body: impl FnOnce() -> u8) -> Result<Pid> {
     let parent = getpid();
-    // It may have died before the child could ask to die with it. One in another pid namespace has no number there.
+    // The parent may die before the child has set its parent-death signal. A parent in another PID
+    // namespace appears as PID 0.
     let lives = || [parent, Pid::from_raw(0)].contains(&getppid());
     let body = || if set_pdeathsig(Signal::SIGKILL).is_ok() && lives() { body() } else { 5 };
-    // SAFETY: no other thread can hold a lock that the child needs; it ends without running this program's exit handlers.
+    // SAFETY: no other thread can hold a lock that the child needs. The child exits without running
+    // this program's exit handlers.
     match unsafe { fork() }.when(|| "forking")? {
         ForkResult::Child => unsafe { libc::_exit(body().into()) },
         ForkResult::Parent { child } => Ok(child),
     }
 }
 
-/// Waits for a child's end; gives its exit code, 5 if a signal ended it.
+/// Waits for a child and returns its exit code, or 5 if a signal killed it.
 pub fn code_of(child: Pid) -> u8 {
     match waitpid(child, None) {
         Ok(WaitStatus::Exited(_, code)) => u8::try_from(code).unwrap_or(5),
@@ -108,21 +124,21 @@ pub fn code_of(child: Pid) -> u8 {
     }
 }
 
-/// Whether this process has real root over the host: uid 0 in the initial user namespace.
+/// Returns true if this process is the host's root: UID 0 in the initial user namespace.
 pub fn is_host_root() -> bool {
     let map = || std::fs::read_to_string("/proc/self/uid_map").unwrap_or_default();
     nix::unistd::geteuid().is_root() && map().split_whitespace().eq(["0", "0", "4294967295"])
 }
 
-/// This program, by a path that still works when the file was replaced.
+/// Returns the path of this program. Fails if the file has been replaced since it started.
 pub fn own_exe() -> Result<PathBuf> {
     let exe = std::env::current_exe().when(|| "finding this program's own file")?;
     if exe.exists() {
         Ok(exe)
     } else {
         Err(Error::new(
-            "starting a world",
-            "terrarium was replaced while it ran: leave it and start it again",
+            Message::new("sandbox-cannot-open").to_string(),
+            Message::new("sandbox-program-replaced"),
         ))
     }
 }

@@ -1,82 +1,76 @@
-//! The private root: the host's programs, read-only, with the lab's own places around them.
+//! Builds server1's root file system from the host's programs and the world's own folders.
 //!
-//! Built on a small tmpfs in the outer mount namespace. What is where:
-//!
-//! | path | what |
+//! | path | contents |
 //! |---|---|
-//! | `/usr` `/bin` `/lib…` `/opt` `/sys` … | the host's, read-only with everything mounted below |
-//! | `/etc` `/var` `/usr/sbin` (and `/sbin`) | the host's under a layer of our own (overlayfs), kept in the world's folder |
-//! | `/var/lib/lxc` `/var/lib/glusterd` `/data` `/mnt` `/srv` `/root` | the world's, kept in its folder |
-//! | `/tmp` `/run` `/dev` `/dev/shm` | fresh and private |
-//! | `/proc` | of the world's own pid namespace |
-//! | `/sys/fs/cgroup/…` | for root: the world's own control groups (see [`cgroup`]) |
-//! | the folders of `PATH` and `--see` | the host's, read-only, at their own paths |
-//! | the working folder | the host's, writable, at its own path |
+//! | `/`, with `/home`, `/opt` and new folders | stored in the world's folder |
+//! | `/usr` `/bin` `/lib…` `/sys`, the entries of `/opt` | the host's, recursively read-only |
+//! | `/etc` `/var` `/usr/sbin` `/sbin` | the host's, under a writable overlayfs layer |
+//! | `/var/lib/lxc` `/var/lib/glusterd` `/data` `/mnt` `/srv` `/root` | stored, as separate mounts |
+//! | `/tmp` `/run` `/dev` `/dev/shm` | new and private |
+//! | `/proc` | for the world's own PID namespace |
+//! | `/sys/fs/cgroup/…` | for root, the world's own cgroups (see [`cgroup`]) |
+//! | the folders on `PATH` and those of `--see` | the host's, read-only, at the same paths |
+//! | the working folder | the host's, writable, at the same path |
 //!
-//! Nothing else of the host is there, homes least of all: a socket obeys whoever can name it, be it bound read-only, and homes
-//! are full of them (ssh-agent, tmux, docker). Those in the folders that are shown are covered. A socket or fifo in a layer of
-//! overlayfs is the world's own, and dead.
+//! Nothing else of the host is visible, in particular no home directory. A Unix socket accepts
+//! connections even through a read-only mount, and homes are full of sockets (ssh-agent, tmux,
+//! docker). Sockets in the visible folders are covered with `/dev/null`. A socket or named pipe
+//! seen through overlayfs is not connected to the host's.
 //!
-//! It is made in the three steps of [`super::detached_tree`]: take, leave, put.
+//! The root is built in the three steps described in [`super::detached_tree`]: take, leave, put.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::os::fd::OwnedFd;
-use std::os::unix::fs::{FileTypeExt, PermissionsExt, lchown, symlink};
+use std::os::unix::fs::{FileTypeExt, lchown, symlink};
 use std::path::{Path, PathBuf};
 
-use nix::mount::{MntFlags, MsFlags, mount, umount2};
-use nix::unistd::{chdir, pivot_root};
+use nix::mount::MsFlags;
+use nix::unistd::chdir;
 
 use super::detached_tree::{READ_ONLY, TAME, Tree};
+use super::layers::{self, Layer};
+use super::mounts::{self, make_dir, make_dirs, make_mount_point, mount_at, restricted, tmpfs};
+use super::world_folder::Place;
 use super::{
-    Error, Result, While, allowed_folders, cgroup, id_map, is_host_root, machines, own_exe, shims,
-    world_folder::Place,
+    Error, Result, While, allowed_folders, cgroup, id_map, machines, own_exe, shims, system_files,
 };
+use crate::i18n::Message;
 
-/// What a root is made of.
+/// The inputs for building a root file system.
 #[derive(Debug)]
 pub struct Root<'a> {
     pub place: &'a Place,
-    /// The host's folder that stays writable, at its own path.
+    /// The host folder that is writable inside, at the same path.
     pub work: Option<&'a Path>,
-    /// Folders of the host to be read, at their own paths.
+    /// Host folders that are readable inside, at the same paths.
     pub see: &'a [PathBuf],
-    /// The user namespace of the world's ids, where the machine's root opens it (see [`id_map`]).
+    /// If the host's root opens the world, a user namespace with the world's IDs (see [`id_map`]).
     pub owner: Option<&'a OwnedFd>,
 }
 
-/// What is shown of the host: where its programs are, and what they need.
-const SHOWN: &[&str] = &[
-    "bin",
-    "sbin",
-    "lib",
-    "lib32",
-    "lib64",
-    "libx32",
-    "usr",
-    "opt",
-    "nix/store",
-    "gnu/store",
-    "snap",
-    "sys",
+/// The host directories that hold programs and their data.
+const PROGRAMS: &[&str] = &[
+    "/bin",
+    "/sbin",
+    "/lib",
+    "/lib32",
+    "/lib64",
+    "/libx32",
+    "/usr",
+    "/nix/store",
+    "/gnu/store",
+    "/snap",
+    "/sys",
 ];
-/// Host directories that get a layer of our own.
-const LAYERED: &[&str] = &["etc", "var"];
-/// Folders that are the world's own in a layer from the start: a host directory whose owner is not mapped could not be
-/// written to later.
-const OURS: &[&str] =
-    &["var/lib/lxc", "var/lib/glusterd", "var/log/glusterfs", "var/cache", "var/spool"];
-/// Where the layers are while the root is built; later nobody can name them.
-const LAYERS: &str = ".layers";
-/// Those that are kept in the world's folder.
-const KEPT_LAYERS: &str = ".layers/kept";
 /// Device nodes taken from the host.
 const DEVICES: &[&str] = &["null", "zero", "full", "random", "urandom", "tty", "fuse"];
-/// The world's own folders, below its `disk`: where they are seen, and what cannot be in them. Programs of containers need
-/// their set-user-id bits.
-const KEPT: &[(&str, &str, u64)] = &[
+/// The folder below the world's `disk` that is server1's `/`.
+const ROOT_FOLDER: &str = "rootfs";
+/// The other folders below `disk`, with their mount points and attributes. Some allow set-user-ID
+/// bits, because programs in containers need them.
+const STORED: &[(&str, &str, u64)] = &[
     ("keeper", "/run/terrarium/world", TAME),
     ("home", "/root", TAME),
     ("lxc", "/var/lib/lxc", libc::MOUNT_ATTR_NODEV),
@@ -85,147 +79,162 @@ const KEPT: &[(&str, &str, u64)] = &[
     ("mnt", "/mnt", libc::MOUNT_ATTR_NODEV),
     ("srv", "/srv", libc::MOUNT_ATTR_NODEV),
 ];
-/// Not shown of what else is: settings of the real tools that ours stand in for, so that a world is the same on a machine that has
-/// these; and mail and homes, which lie in /var.
+/// Directories in the layers that are covered with an empty tmpfs: mail and homes in `/var`, and
+/// the settings of the real LXC and GlusterFS, so that installing those does not affect a world.
 const HIDDEN: &[&str] =
     &["/etc/lxc", "/etc/glusterfs", "/var/home", "/var/roothome", "/var/mail", "/var/spool/mail"];
-/// Files of the host longer than this are not copied.
-const LONGEST: u64 = 1 << 16;
+/// Paths that all servers share, besides those that come from the host.
+const SHARED: &[&str] = &["/dev", "/proc", "/run/terrarium", "/tmp", "/var/lib/lxc"];
+
+/// Everything that is taken from the host before its file system is left.
+#[derive(Default)]
+struct Parts {
+    /// Read-only program directories, with their mount points.
+    programs: Vec<(Tree, PathBuf)>,
+    /// Program directories that are symbolic links, as target and path: `usr/bin`, `/bin`.
+    links: Vec<(PathBuf, PathBuf)>,
+    layers: Vec<Layer>,
+    /// All other mounts, parents first.
+    others: Vec<(Tree, PathBuf)>,
+    /// The working folder, the `--see` folders and the folders on `PATH`.
+    folders: Vec<PathBuf>,
+}
 
 impl Root<'_> {
-    /// Builds the root and makes it this process's own: afterwards the host's tree is out of reach. The process must
-    /// be in a mount namespace of its own and be pid 1 of a pid namespace.
+    /// Builds the root file system and switches to it, which makes the host's unreachable. Returns
+    /// the socket on which the keeper will listen.
     ///
-    /// Gives the socket on which the keeper is to listen.
+    /// The process must have its own mount namespace and be PID 1 of a PID namespace.
     pub fn enter(&self) -> Result<OwnedFd> {
         self.owner.map_or(Ok(()), |_| id_map::make_for_nobody())?;
         let socket = self.place.make_socket()?;
-        mount_at(None, Path::new("/"), None, MsFlags::MS_REC | MsFlags::MS_PRIVATE, None)?;
-        let taken = self.take()?;
-        let root = self.place.dir.join("root");
-        tmpfs(&root, "mode=755,size=25%")?;
-        chdir(&root).when(|| "entering the private root")?;
-        let (layers, fresh) = self.host_directories()?;
+        mounts::make_private()?;
+        let mut parts = Parts::default();
+        take_programs(&mut parts)?;
+        self.take_others(&mut parts)?;
+        make_dirs(&self.place.disk().join(ROOT_FOLDER))?;
+        let root = self.take_stored(ROOT_FOLDER, TAME)?;
+
+        let scratch = self.place.dir.join("root");
+        tmpfs(&scratch, "mode=755")?;
+        chdir(&scratch).when(|| format!("entering {}", scratch.display()))?;
+        parts.layers = layers::build(self.place)?;
+        // The kernel allows a new /proc only while the host's is still visible.
         make_dir(Path::new("proc"), 0o555)?;
         mount_proc(Path::new("proc"))?;
-        pivot_root(".", ".").when(|| "making the private root the root")?;
-        umount2(".", MntFlags::MNT_DETACH).when(|| "leaving the host's root")?;
-        chdir("/").when(|| "entering the private root")?;
-        furnish(&taken, &layers, fresh)?;
+        let proc = Tree::take(Path::new("proc"), 0)?;
+
+        root.make_root(Path::new("new"))?;
+        assemble(&parts)?;
+        // Mounted last, so that a planted link cannot lead the steps above through /proc/self/fd.
+        proc.put_over(Path::new("/proc"))?;
         Ok(socket)
     }
 
-    /// What is shown of the host, into the root that we stand in. Gives what has a layer, and whether the world has changed nothing yet.
-    fn host_directories(&self) -> Result<(Vec<(Tree, PathBuf)>, bool)> {
-        for name in SHOWN {
-            let (from, to) = (Path::new("/").join(name), Path::new(name));
-            if from.is_symlink() {
-                let target = fs::read_link(&from).when(|| format!("reading {}", from.display()))?;
-                symlink(target, to).when(|| format!("linking /{name}"))?;
-            } else if from.is_dir() {
-                make_dirs(to)?;
-                Tree::take(&from, READ_ONLY | TAME)?.put(to)?;
-            }
+    /// Takes a folder below the world's `disk` and makes the world's root its owner.
+    fn take_stored(&self, name: &str, attributes: u64) -> Result<Tree> {
+        let path = self.place.disk().join(name);
+        if let Some(id) = self.owner.map(|_| id_map::NOBODYS) {
+            lchown(&path, Some(id), Some(id))
+                .when(|| format!("changing the owner of {}", path.display()))?;
         }
-        make_dir(Path::new(LAYERS), 0o700)?;
-        tmpfs(Path::new(LAYERS), "mode=700,size=25%")?;
-        // What a world for one command changes of them is gone with it, and lies in memory.
-        if !self.place.is_passing() {
-            Tree::take(&self.place.disk().join("layers"), TAME)?.put(Path::new(KEPT_LAYERS))?;
-        }
-        let mut layers = Vec::new();
-        let layered = LAYERED.iter().map(|name| Path::new("/").join(name)).chain(sbins());
-        let fresh = layered.map(|dir| layer(&dir, &mut layers)).collect::<Result<Vec<bool>>>()?;
-        umount2(LAYERS, MntFlags::MNT_DETACH).when(|| "hiding the layers")?;
-        Ok((layers, fresh.contains(&true)))
+        Tree::take(&path, attributes)
     }
 
-    /// What is taken from the host before its tree is left.
-    fn take(&self) -> Result<Vec<(Tree, PathBuf)>> {
-        let mut trees = Vec::new();
-        let mut take = |from: &Path, to: PathBuf, attributes| {
-            trees.push((Tree::take(from, attributes)?, to));
-            Ok(())
-        };
-        let owner = self.owner.map(|_| id_map::NOBODYS);
-        let kept = KEPT
-            .iter()
-            .map(|(kept, seen, attributes)| (self.place.disk().join(kept), seen, attributes));
-        for (kept, seen, attributes) in kept.filter(|(kept, ..)| kept.is_dir()) {
-            if owner.is_some() {
-                lchown(&kept, owner, owner)
-                    .when(|| format!("giving {} to the world", kept.display()))?;
+    /// Takes the world's stored folders, the devices and the user's folders.
+    fn take_others(&self, parts: &mut Parts) -> Result<()> {
+        let trees = &mut parts.others;
+        for (name, at, attributes) in STORED {
+            if self.place.disk().join(name).is_dir() {
+                trees.push((self.take_stored(name, *attributes)?, at.into()));
             }
-            take(&kept, (*seen).into(), *attributes)?;
         }
+        let mut take = |from: &Path, to: PathBuf, attributes| {
+            Tree::take(from, attributes).map(|tree| trees.push((tree, to)))
+        };
         take(&self.place.socket(), crate::world::wire::SOCKET.into(), TAME)?;
         take(&own_exe()?, Path::new(shims::BIN).join("terrarium"), READ_ONLY | TAME)?;
-        let devices = DEVICES.iter().map(|name| Path::new("/dev").join(name));
-        for device in
-            devices.filter(|path| fs::metadata(path).is_ok_and(|m| m.file_type().is_char_device()))
-        {
-            take(&device, device.clone(), 0)?;
+        for device in DEVICES.iter().map(|name| Path::new("/dev").join(name)) {
+            if fs::metadata(&device).is_ok_and(|found| found.file_type().is_char_device()) {
+                take(&device, device.clone(), 0)?;
+            }
         }
-        for (group, seen) in cgroup::delegated(&self.place.name) {
-            take(&group, seen, TAME)?;
+        for (group, at) in cgroup::delegated(&self.place.name) {
+            take(&group, at, TAME)?;
         }
-        let mut shown: Vec<PathBuf> = self.see.iter().cloned().chain(tools()).collect();
-        for folder in &shown {
+        parts.folders = self.see.iter().cloned().chain(extra_path_folders()).collect();
+        for folder in &parts.folders {
             take(folder, folder.clone(), READ_ONLY | TAME)?;
         }
         if let Some(work) = self.work {
-            // What lies above a folder of its own mount could be moved, and another put in its place; a mount cannot.
-            let above = |folder: &PathBuf| {
-                folder.ancestors().skip(1).map(Path::to_path_buf).collect::<Vec<_>>()
-            };
-            let within = shown
-                .iter()
-                .flat_map(above)
-                .filter(|folder| folder.starts_with(work) && folder != work);
-            for folder in within.chain([work.into()]).collect::<BTreeSet<_>>() {
-                // We stand in it; its name may lead elsewhere by now.
-                let tree = Tree::take(
-                    &Path::new(".").join(folder.strip_prefix(work).unwrap_or(&folder)),
-                    TAME,
-                )?;
-                self.owner.map_or(Ok(()), |owner| tree.map_ids(owner)).map_err(|reason| {
-                    let mend = "its file system cannot map ids; start in a folder on another one";
-                    Error::new(
-                        format!("the folder {}", folder.display()),
-                        format!("{mend} ({reason})"),
-                    )
-                })?;
-                trees.push((tree, folder));
-            }
+            trees.extend(self.take_work(work, &parts.folders)?);
+            parts.folders.push(work.into());
         }
-        shown.extend(self.work.map(Path::to_path_buf));
-        for socket in sockets(&shown) {
+        for socket in sockets(&parts.folders) {
             trees.push((Tree::take(Path::new("/dev/null"), READ_ONLY | TAME)?, socket));
         }
-        // What lies in another folder is laid over it: a virtual environment in the working folder can be read alone, for its programs
-        // run outside too.
+        // Nested folders are mounted after their parents. This keeps a virtual environment in the
+        // working folder read-only, which matters because its programs also run outside.
         trees.sort_by(|(_, one), (_, other)| one.cmp(other));
-        Ok(trees)
+        Ok(())
+    }
+
+    /// Takes the working folder and, as separate mounts, the directories between it and each
+    /// `read_only` folder inside it. A plain directory could be renamed and replaced, along with
+    /// the read-only folder below it, but a mount point cannot.
+    fn take_work(&self, work: &Path, read_only: &[PathBuf]) -> Result<Vec<(Tree, PathBuf)>> {
+        let ancestors = read_only.iter().flat_map(|folder| folder.ancestors().skip(1));
+        let folders: BTreeSet<&Path> =
+            ancestors.filter(|folder| folder.starts_with(work)).chain([work]).collect();
+        let take = |folder: &Path| {
+            // Start at the current directory, because its path may lead elsewhere by now.
+            let relative = Path::new(".").join(folder.strip_prefix(work).unwrap_or(folder));
+            let tree = Tree::take(&relative, TAME)?;
+            self.owner.map_or(Ok(()), |owner| tree.map_ids(owner)).map_err(|reason| {
+                let advice = Message::new("sandbox-no-id-mapping").with("reason", reason);
+                Error::new(folder.display().to_string(), advice)
+            })?;
+            Ok((tree, folder.into()))
+        };
+        folders.into_iter().map(take).collect()
     }
 }
 
-/// The folders of `PATH` that are not among the host's programs, such as `~/bin`. One that holds the home is none.
-fn tools() -> BTreeSet<PathBuf> {
-    let shown = |folder: &Path| {
-        SHOWN.iter().chain(LAYERED).any(|top| folder.starts_with(Path::new("/").join(top)))
+/// Takes the host's program directories. The entries of `/opt` are taken one by one, so that each
+/// server can add its own.
+fn take_programs(parts: &mut Parts) -> Result<()> {
+    let optional = fs::read_dir("/opt").into_iter().flatten().flatten();
+    let optional = optional.map(|entry| Path::new("/opt").join(entry.file_name()));
+    for path in PROGRAMS.iter().map(PathBuf::from).chain(optional) {
+        if let Ok(target) = fs::read_link(&path) {
+            parts.links.push((target, path));
+        } else if path.is_dir() || path.is_file() {
+            parts.programs.push((Tree::take(&path, READ_ONLY | TAME)?, path));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the folders on `PATH` that are not visible anyway, such as `~/bin`. Leaves out any
+/// folder that contains the home directory.
+fn extra_path_folders() -> BTreeSet<PathBuf> {
+    let is_visible = |folder: &Path| {
+        let mut tops = PROGRAMS.iter().chain(layers::LAYERED).chain(&["/opt"]);
+        tops.any(|top| folder.starts_with(Path::new("/").join(top)))
     };
     let home = std::env::var_os("HOME").map(PathBuf::from).unwrap_or_default();
-    let here = std::env::current_dir().unwrap_or_default(); // an empty entry does not open it
-    let hidden = |folder: &PathBuf| shown(folder) || home.starts_with(folder) || *folder == here;
-    let folders = allowed_folders::on_path().into_iter().filter(|folder| !hidden(folder));
+    // An empty entry in PATH means the current directory, but must not expose it.
+    let here = std::env::current_dir().unwrap_or_default();
+    let skip = |folder: &PathBuf| is_visible(folder) || home.starts_with(folder) || *folder == here;
+    let folders = allowed_folders::on_path().into_iter().filter(|folder| !skip(folder));
     folders.filter_map(|folder| allowed_folders::to_read(&folder).ok()).collect()
 }
 
-/// The sockets in these folders on which somebody listens. Whoever bound one by a relative name stood in the folder.
+/// Returns the bound sockets in `folders`. A relative socket name is tried in each folder.
 fn sockets(folders: &[PathBuf]) -> BTreeSet<PathBuf> {
     let table = fs::read("/proc/self/net/unix").unwrap_or_default();
     let table = String::from_utf8_lossy(&table);
-    // The name is the eighth column, and may hold blanks.
+    // The name is the eighth column and may contain spaces.
     let name =
         |line| (0..7).try_fold(line, |rest: &str, _| Some(rest.trim_start().split_once(' ')?.1));
     let names = table
@@ -242,138 +251,90 @@ fn sockets(folders: &[PathBuf]) -> BTreeSet<PathBuf> {
     found.collect()
 }
 
-/// Where mount(8) looks for its helpers: the folders behind `/usr/sbin` and `/sbin`, which may be one, or `/usr/bin`.
-fn sbins() -> BTreeSet<PathBuf> {
-    ["/usr/sbin", "/sbin"].iter().filter_map(|sbin| fs::canonicalize(sbin).ok()).collect()
+/// Mounts all parts in the new root. The host's file system is gone, so no link can lead to it.
+fn assemble(parts: &Parts) -> Result<()> {
+    system_files::create_directories(machines::HOME_MACHINE)?;
+    parts.programs.iter().try_for_each(|(tree, at)| tree.put_over(at))?;
+    for (target, path) in &parts.links {
+        path.parent().map_or(Ok(()), make_mount_point)?;
+        system_files::link(target, path)?;
+    }
+    mount_layers(&parts.layers)?;
+    for (dir, mode) in [("/tmp", "mode=1777"), ("/dev", "mode=755"), ("/dev/shm", "mode=1777")] {
+        make_mount_point(Path::new(dir))?;
+        tmpfs(Path::new(dir), mode)?;
+    }
+    for (tree, at) in &parts.others {
+        // Never rename anything inside a folder of the user's.
+        let is_nested = parts.folders.iter().any(|folder| at != folder && at.starts_with(folder));
+        if is_nested { tree.put(at) } else { tree.put_over(at) }?;
+    }
+    reset_keeper_folder()?;
+    // The user may have put something else there.
+    let _ = fs::create_dir_all("/data/brick1");
+    populate_dev()?;
+    let is_new_etc = |layer: &Layer| {
+        layer.is_new && layer.server == machines::HOME_MACHINE && layer.dir == Path::new("/etc")
+    };
+    if parts.layers.iter().any(is_new_etc) {
+        system_files::write_configuration(machines::HOME_MACHINE)?;
+    }
+    let bin = Path::new(shims::BIN);
+    let program = bin.join("terrarium");
+    shims::commands().try_for_each(|name| system_files::link(&program, &bin.join(name)))?;
+    system_files::link_mount_helpers()?;
+    system_files::write_shared_paths(&shared_paths(parts))
 }
 
-/// Makes a writable layer over the host's `dir` (absolute): one that is kept, or where the file system of the world's folder cannot be
-/// one, a fresh one. Gives whether it is fresh.
-///
-/// An ordinary user cannot leave out what is mounted below, and the kernel lays nothing over it. Then what is in `dir` is copied, and
-/// its folders have layers of their own. Of those the same holds only where some of ours lie; others are left out.
-fn layer(dir: &Path, layers: &mut Vec<(Tree, PathBuf)>) -> Result<bool> {
-    let to = dir.strip_prefix("/").unwrap_or(dir);
-    let name = to.to_string_lossy().replace('/', "-");
-    let (lower, mut folders) = (Path::new(LAYERS).join("lower").join(&name), Vec::new());
-    make_dirs(&lower)?;
-    if let Err(held) = mount_at(dir.to_str(), &lower, None, MsFlags::MS_BIND, None) {
-        if dir.starts_with("/var") && !OURS.iter().any(|ours| Path::new(ours).starts_with(to)) {
-            return Err(held);
+/// Mounts the layers of all servers and covers the host directories that they must not show.
+fn mount_layers(all: &[Layer]) -> Result<()> {
+    for Layer { tree, server, dir, .. } in all {
+        let at = layers::location(server, dir);
+        if dir.parent() == Some(Path::new("/")) {
+            tree.put_over(&at)?;
+        } else {
+            // In a saved world, the user may have replaced this subdirectory of a layer.
+            let _ = tree.put(&at);
         }
-        copy(dir, &lower, &mut folders);
     }
-    let lay = |store| overlay(&lower, to, &Path::new(store).join(&name));
-    let (tree, fresh) = lay(KEPT_LAYERS).or_else(|_| lay(LAYERS))?;
-    layers.push((tree, dir.into()));
-    folders.retain(|dir| fs::read_dir(dir).is_ok_and(|mut all| all.next().is_some()));
-    folders.iter().for_each(|dir| drop(layer(dir, layers)));
-    Ok(fresh)
+    for server in machines::servers() {
+        let temporary = layers::location(&server, Path::new("/var/tmp"));
+        make_mount_point(&temporary)?;
+        tmpfs(&temporary, "mode=1777")?;
+        let hidden = HIDDEN.iter().map(|dir| layers::location(&server, Path::new(dir)));
+        let hidden: BTreeSet<PathBuf> = hidden.filter_map(|dir| dir.canonicalize().ok()).collect();
+        hidden.iter().filter(|dir| dir.is_dir()).try_for_each(|dir| tmpfs(dir, "mode=755"))?;
+    }
+    Ok(())
 }
 
-/// Copies the host's `dir`: its files, but for long ones in /var, and in /etc all that is below. Gives its other `folders`, which are
-/// left empty.
-fn copy(dir: &Path, to: &Path, folders: &mut Vec<PathBuf>) {
-    for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
-        let (from, to) = (entry.path(), to.join(entry.file_name()));
-        let _ = match entry.metadata() {
-            Ok(it) if it.is_dir() && dir.starts_with("/etc") => {
-                fs::create_dir(&to).map(|()| copy(&from, &to, folders))
-            }
-            Ok(it) if it.is_dir() => fs::create_dir(to).map(|()| folders.push(from)),
-            Ok(it) if it.is_symlink() => fs::read_link(from).and_then(|target| symlink(target, to)),
-            Ok(it) if it.is_file() && (it.len() <= LONGEST || !dir.starts_with("/var")) => {
-                fs::copy(from, to).map(drop)
-            }
-            _ => Ok(()),
-        };
-    }
+/// Returns the outermost paths that the other servers take from server1.
+fn shared_paths(parts: &Parts) -> Vec<PathBuf> {
+    let programs = parts.programs.iter().map(|(_, at)| at);
+    let from_host = programs.chain(parts.links.iter().map(|(_, at)| at)).chain(&parts.folders);
+    let mut paths: Vec<_> = from_host.cloned().chain(SHARED.iter().map(PathBuf::from)).collect();
+    paths.sort();
+    paths.dedup_by(|inner, outer| inner.starts_with(outer));
+    paths
 }
 
-/// Lays what is in `store` over `lower`, for the place `to`. The world can write what is in `upper`, so nothing is made there by name
-/// but once: when it is fresh, which this gives too.
-fn overlay(lower: &Path, to: &Path, store: &Path) -> Result<(Tree, bool)> {
-    let [upper, work] = ["upper", "work"].map(|name| store.join(name));
-    make_dirs(&work)?;
-    let fresh = !upper.is_dir();
-    if fresh {
-        make_dirs(&upper)?;
-        for ours in OURS.iter().filter_map(|path| Path::new(path).strip_prefix(to).ok()) {
-            make_dirs(&upper.join(ours))?;
-        }
-        let done =
-            fs::metadata(lower).and_then(|found| fs::set_permissions(&upper, found.permissions()));
-        done.when(|| format!("setting the mode of {}", upper.display()))?;
-    }
-    let paths = format!(
-        "lowerdir={},upperdir={},workdir={}",
-        lower.display(),
-        upper.display(),
-        work.display()
-    );
-    let options = if is_host_root() { paths } else { paths + ",userxattr" };
-    mount_at(Some("overlay"), &upper, Some("overlay"), tame(), Some(&options))?;
-    // The kernel makes it so that not even its owner could remove it.
-    let _ = fs::set_permissions(work.join("work"), fs::Permissions::from_mode(0o700));
-    Ok((Tree::take(&upper, 0)?, fresh))
-}
-
-/// Makes the world's own places, and puts into them what was taken. The host's tree is left: no link leads there.
-fn furnish(taken: &[(Tree, PathBuf)], layers: &[(Tree, PathBuf)], fresh: bool) -> Result<()> {
-    // A world that is opened again may have something else in the place of a part.
-    layers.iter().for_each(|(layer, to)| layer.put(to).unwrap_or_default());
-    let (open, closed) = ("mode=1777", "mode=755");
-    for (name, mode) in
-        [("tmp", open), ("var/tmp", open), ("run", closed), ("dev", closed), ("dev/shm", open)]
-    {
-        let path = Path::new("/").join(name);
-        make_dir(&path, 0o755)?;
-        tmpfs(&path, mode)?;
-    }
-    for name in ["/run/lock", "/run/gluster", "/dev/pts"] {
-        make_dir(Path::new(name), 0o755)?;
-    }
-    for hidden in HIDDEN.iter().map(Path::new).filter(|dir| dir.is_dir()) {
-        tmpfs(hidden, "mode=755")?;
-    }
-    taken.iter().try_for_each(|(tree, to)| tree.put(to))?;
-    // A world that is opened again may have put anything in their places.
+/// Empties the keeper's log folder, and removes the journal unless it is a folder of plain files.
+/// A saved world may contain anything at these paths.
+fn reset_keeper_folder() -> Result<()> {
     let [journal, log] =
         ["journal", "log"].map(|name| Path::new("/run/terrarium/world").join(name));
     let is_file = |entry: io::Result<fs::DirEntry>| {
         entry.and_then(|it| it.file_type()).is_ok_and(|it| it.is_file())
     };
     let is_journal = fs::read_dir(&journal).is_ok_and(|mut all| all.all(is_file));
-    for other in [Some(&log), (!is_journal).then_some(&journal)].into_iter().flatten() {
-        let _ = fs::remove_file(other).or_else(|_| id_map::remove_tree(other));
+    for path in [Some(&log), (!is_journal).then_some(&journal)].into_iter().flatten() {
+        let _ = fs::remove_file(path).or_else(|_| id_map::remove_tree(path));
     }
-    make_dirs(&log)?;
-    let _ = fs::create_dir_all("/data/brick1"); // or something else of the person's is there
-    terminals()?;
-    if fresh {
-        put("/etc/hosts", &machines::hosts_file())?;
-        put("/root/.bashrc", "complete -C lab lab\n")?;
-        // The machine's /etc/profile sets PATH anew.
-        put("/root/.profile", &format!("PATH={}:$PATH\n", shims::BIN))?;
-        put("/etc/hostname", &format!("{}\n", machines::HOME_MACHINE))?;
-        put("/etc/fstab", "# <file system> <mount point> <type> <options> <dump> <pass>\n")?;
-    }
-    let own = Path::new(shims::BIN);
-    let link = |path: PathBuf| {
-        let link = || symlink(own.join("terrarium"), &path);
-        link()
-            .or_else(|_| fs::remove_file(&path).and_then(|()| link()))
-            .when(|| format!("linking {}", path.display()))
-    };
-    shims::commands().try_for_each(|name| link(own.join(name)))?;
-    let helpers = sbins()
-        .into_iter()
-        .flat_map(|sbin| shims::MOUNT_HELPERS.iter().map(move |name| sbin.join(name)));
-    helpers.into_iter().try_for_each(link)
+    make_dirs(&log)
 }
 
-/// Pseudo-terminals of the world's own, and the names in /dev that are links.
-fn terminals() -> Result<()> {
+/// Creates the standard links in `/dev`, the names of the spare disk, and private pseudo-terminals.
+fn populate_dev() -> Result<()> {
     for (name, target) in [
         ("fd", "/proc/self/fd"),
         ("stdin", "/proc/self/fd/0"),
@@ -383,55 +344,14 @@ fn terminals() -> Result<()> {
     ] {
         symlink(target, Path::new("/dev").join(name)).when(|| format!("linking /dev/{name}"))?;
     }
+    ["/dev/sdb", "/dev/sdb1"].iter().try_for_each(|disk| system_files::write(disk, ""))?;
+    make_dir(Path::new("/dev/pts"), 0o755)?;
     let options = Some("newinstance,ptmxmode=0666,mode=620");
-    mount_at(
-        Some("devpts"),
-        Path::new("/dev/pts"),
-        Some("devpts"),
-        MsFlags::MS_NOSUID | MsFlags::MS_NOEXEC,
-        options,
-    )
+    let flags = MsFlags::MS_NOSUID | MsFlags::MS_NOEXEC;
+    mount_at(Some("devpts"), Path::new("/dev/pts"), Some("devpts"), flags, options)
 }
 
-fn tame() -> MsFlags {
-    MsFlags::MS_NOSUID | MsFlags::MS_NODEV
-}
-
-/// Mounts /proc of the pid namespace that this process is pid 1 of.
+/// Mounts a `/proc` for the PID namespace of this process.
 pub fn mount_proc(at: &Path) -> Result<()> {
-    mount_at(Some("proc"), at, Some("proc"), tame() | MsFlags::MS_NOEXEC, None)
-}
-
-fn put(path: &str, text: &str) -> Result<()> {
-    let _ = fs::remove_file(path);
-    fs::write(path, text).when(|| format!("writing {path}"))
-}
-
-fn make_dir(path: &Path, mode: u32) -> Result<()> {
-    if path.is_dir() {
-        return Ok(());
-    }
-    fs::create_dir(path).when(|| format!("making {}", path.display()))?;
-    fs::set_permissions(path, fs::Permissions::from_mode(mode))
-        .when(|| format!("setting the mode of {}", path.display()))
-}
-
-fn make_dirs(path: &Path) -> Result<()> {
-    fs::create_dir_all(path).when(|| format!("making {}", path.display()))
-}
-
-fn tmpfs(at: &Path, options: &str) -> Result<()> {
-    mount_at(Some("tmpfs"), at, Some("tmpfs"), tame(), Some(options))
-}
-
-fn mount_at(
-    source: Option<&str>,
-    target: &Path,
-    kind: Option<&str>,
-    flags: MsFlags,
-    options: Option<&str>,
-) -> Result<()> {
-    mount(source, target, kind, flags, options).map_err(|reason| {
-        Error::new(format!("mounting {} on {}", kind.unwrap_or("a bind"), target.display()), reason)
-    })
+    mount_at(Some("proc"), at, Some("proc"), restricted() | MsFlags::MS_NOEXEC, None)
 }

@@ -1,10 +1,10 @@
-//! `getfattr` and `setfattr`: extended attributes of files, as the package *attr* shows and sets them.
+//! `getfattr` and `setfattr`, as in the package *attr*.
 //!
-//! They stand in for the real tools inside a world for two reasons: a laptop may not have them, and an ordinary user may not
-//! have attributes `trusted.*`, so that the bricks keep the volume's own under `user.*` there. What a manual says about
-//! `trusted.afr.…` is typed as it stands all the same: these tools look under the other name too, and show the real one.
+//! A world has its own versions because the host may lack them, and because the kernel refuses
+//! `trusted.*` attributes in a user namespace. These tools store such attributes under `user.*` and
+//! show them under their original names, so commands from manuals work unchanged.
 //!
-//! Left out: recursion (`-R`), restoring a dump, base64: bytes that are no text are shown in hexadecimal digits.
+//! Not supported: recursion (`-R`), restoring a dump, and base64. Binary values are shown in hex.
 
 use std::ffi::OsString;
 use std::io;
@@ -13,10 +13,11 @@ use std::process::ExitCode;
 
 use clap::{Parser, ValueEnum};
 
+use crate::i18n::Message;
 use crate::sys::{self, Of};
 use crate::volume::xattr::is_internal;
 
-/// How values are written.
+/// The output format of values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Encoding {
     Text,
@@ -32,7 +33,7 @@ struct Get {
     /// Get the values of all attributes that match
     #[arg(short, long)]
     dump: bool,
-    /// Attributes with this in their names, or after `^` at their beginning; `-` is all of them
+    /// Only names that contain PATTERN, or start with it after `^`; `-` matches all names
     #[arg(
         short = 'm',
         long = "match",
@@ -41,13 +42,13 @@ struct Get {
         allow_hyphen_values = true
     )]
     pattern: String,
-    /// How values are written
+    /// Encode values in this format
     #[arg(short, long, value_enum, ignore_case = true)]
     encoding: Option<Encoding>,
     /// Do not strip leading slashes
     #[arg(long)]
     absolute_names: bool,
-    /// The values alone
+    /// Print only the values
     #[arg(long)]
     only_values: bool,
     /// Show this help
@@ -63,7 +64,7 @@ struct Set {
     /// Set this attribute
     #[arg(short = 'n', long, value_name = "NAME", required_unless_present = "remove")]
     name: Option<OsString>,
-    /// Its new value: text, or 0x…
+    /// The new value: text, or hex digits after 0x
     #[arg(short = 'v', long, value_name = "VALUE", default_value = "")]
     value: OsString,
     /// Remove this attribute
@@ -79,26 +80,23 @@ struct Set {
 /// `getfattr`.
 pub fn get(args: &[OsString]) -> ExitCode {
     let options: Get = super::parse("getfattr", args);
-    let pattern = plain(&options.pattern);
+    let pattern = simplify(&options.pattern);
     if pattern.contains(['[', '(', '|', '*', '+', '?', '$']) {
-        eprintln!(
-            "getfattr: {}: terrarium takes a part of a name here, or `^` and its beginning",
-            options.pattern
-        );
+        eprintln!("getfattr: {}", Message::new("getfattr-pattern").with("pattern", &options.pattern));
         return ExitCode::FAILURE;
     }
-    let mut said = Said::default();
+    let mut progress = Progress::default();
     for file in &options.files {
-        if let Err(why) = show(&options, &pattern, file, &mut said) {
+        if let Err(why) = show(&options, &pattern, file, &mut progress) {
             eprintln!("{why}");
-            said.failed = true;
+            progress.failed = true;
         }
     }
-    if said.failed { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+    if progress.failed { ExitCode::FAILURE } else { ExitCode::SUCCESS }
 }
 
-/// Of regular expressions as much as is typed here: a part of a name, or `^` and its beginning.
-fn plain(pattern: &str) -> String {
+/// Simplifies a regular expression to the supported subset: a substring, or `^` and a prefix.
+fn simplify(pattern: &str) -> String {
     let pattern = if pattern == "-" { "" } else { pattern };
     pattern.replace("\\.", ".").trim_end_matches(".*").to_owned()
 }
@@ -109,20 +107,20 @@ fn matches(pattern: &str, name: &str) -> bool {
         .map_or_else(|| name.contains(pattern), |begin| name.starts_with(begin))
 }
 
-/// What is said once, however many files there are.
+/// State that is kept across files, so that the warning about slashes is printed only once.
 #[derive(Default)]
-struct Said {
-    slash: bool,
+struct Progress {
+    warned: bool,
     failed: bool,
 }
 
-fn show(options: &Get, pattern: &str, file: &OsString, said: &mut Said) -> Result<(), String> {
+fn show(options: &Get, pattern: &str, file: &OsString, progress: &mut Progress) -> Result<(), String> {
     let shown = file.to_string_lossy();
-    let failed = |e: io::Error| format!("getfattr: {shown}: {}", words(&e));
+    let failed = |e: io::Error| format!("getfattr: {shown}: {}", describe(&e));
     let pairs = match &options.name {
         Some(name) => vec![
             named(file, name.as_bytes())
-                .map_err(|e| format!("{shown}: {}: {}", name.to_string_lossy(), words(&e)))?,
+                .map_err(|e| format!("{shown}: {}: {}", name.to_string_lossy(), describe(&e)))?,
         ],
         None => matching(options, pattern, file).map_err(failed)?,
     };
@@ -132,7 +130,7 @@ fn show(options: &Get, pattern: &str, file: &OsString, said: &mut Said) -> Resul
     let title = if options.absolute_names { &*shown } else { shown.trim_start_matches('/') };
     let mut out = Vec::new();
     if !options.only_values {
-        if title.len() < shown.len() && !std::mem::replace(&mut said.slash, true) {
+        if title.len() < shown.len() && !std::mem::replace(&mut progress.warned, true) {
             eprintln!("getfattr: Removing leading '/' from absolute path names");
         }
         out.extend_from_slice(format!("# file: {title}\n").as_bytes());
@@ -143,33 +141,44 @@ fn show(options: &Get, pattern: &str, file: &OsString, said: &mut Said) -> Resul
     if !options.only_values {
         out.push(b'\n');
     }
-    // A reader that went away is no failure.
+    // A closed pipe is not an error.
     let _ = io::Write::write_all(&mut io::stdout(), &out);
     Ok(())
 }
 
-/// A key, and its value if that is wanted.
+/// A name, and its value if values were requested.
 type Pair = (Vec<u8>, Option<Vec<u8>>);
 
-/// One attribute; a `trusted.` one of a volume is looked for under `user.` too.
+/// Reads one attribute.
 fn named(file: &OsString, key: &[u8]) -> io::Result<Pair> {
-    let other = key
-        .strip_prefix(b"trusted.")
-        .map(|rest| [b"user.", rest].concat())
-        .filter(|k| is_internal(k));
-    let value = match (value(file, key), other) {
-        (Err(_), Some(other)) => value(file, &other)?,
-        (outcome, _) => outcome?,
-    };
+    let value = value(file, key).or_else(|_| value(file, &stored_name(key)))?;
     Ok((key.to_vec(), Some(value)))
 }
 
-/// All attributes whose names match, in order, a volume's own by their real names.
+/// Returns the name under which an attribute is stored. `trusted.X` becomes `user.X` if it belongs
+/// to GlusterFS, because bricks use that name, and `user.trusted.X` otherwise.
+fn stored_name(key: &[u8]) -> Vec<u8> {
+    match key.strip_prefix(b"trusted.") {
+        Some(rest) if is_internal(key) => [b"user.", rest].concat(),
+        Some(_) => [b"user.", key].concat(),
+        None => key.to_vec(),
+    }
+}
+
+/// Reverses [`stored_name`].
+fn shown_name(key: &[u8]) -> Vec<u8> {
+    match key.strip_prefix(b"user.") {
+        Some(rest) if is_internal(key) => [b"trusted.", rest].concat(),
+        Some(rest) if rest.starts_with(b"trusted.") => rest.to_vec(),
+        _ => key.to_vec(),
+    }
+}
+
+/// Returns all matching attributes, sorted by the names that the user sees.
 fn matching(options: &Get, pattern: &str, file: &OsString) -> io::Result<Vec<Pair>> {
     let mut pairs = vec![];
     for key in on(file, sys::list_xattrs)? {
-        let internal = key.strip_prefix(b"user.").filter(|_| is_internal(&key));
-        let name = internal.map_or(key.clone(), |rest| [b"trusted.", rest].concat());
+        let name = shown_name(&key);
         if !matches(pattern, &String::from_utf8_lossy(&name)) {
             continue;
         }
@@ -188,7 +197,7 @@ fn line(options: &Get, key: &[u8], value: Option<&[u8]>) -> Vec<u8> {
     }
 }
 
-/// A value as asked for; else as text if it is some, or in hexadecimal digits.
+/// Encodes a value as requested. The default is text if the value is printable, and hex otherwise.
 fn encoded(value: &[u8], encoding: Option<Encoding>) -> Vec<u8> {
     let is_text = value.iter().all(|b| matches!(b, b' '..=b'~' | b'\t' | b'\n' | 0x80..));
     match encoding.unwrap_or(if is_text { Encoding::Text } else { Encoding::Hex }) {
@@ -219,20 +228,21 @@ pub fn set(args: &[OsString]) -> ExitCode {
     };
     let mut code = ExitCode::SUCCESS;
     for file in &options.files {
-        let outcome = match (&options.name, &options.remove) {
-            (Some(name), _) => on(file, |of| sys::set_xattr(of, name.as_os_str(), &value, 0)),
-            (None, Some(name)) => on(file, |of| sys::remove_xattr(of, name.as_os_str())),
-            (None, None) => Ok(()),
+        let Some(name) = options.name.as_ref().or(options.remove.as_ref()) else { break };
+        let change = |key: &[u8]| match options.name {
+            Some(_) => on(file, |of| sys::set_xattr(of, key, &value, 0)),
+            None => on(file, |of| sys::remove_xattr(of, key)),
         };
+        let outcome = change(name.as_bytes()).or_else(|_| change(&stored_name(name.as_bytes())));
         if let Err(error) = outcome {
-            eprintln!("setfattr: {}: {}", file.to_string_lossy(), words(&error));
+            eprintln!("setfattr: {}: {}", file.to_string_lossy(), describe(&error));
             code = ExitCode::FAILURE;
         }
     }
     code
 }
 
-/// A value as it is typed: `0x…`, `"…"`, or plain.
+/// Decodes a value given as `0x…`, `"…"` or plain text.
 fn decoded(typed: &[u8]) -> Result<Vec<u8>, String> {
     let text = String::from_utf8_lossy(typed);
     if let Some(hex) = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")) {
@@ -246,20 +256,20 @@ fn decoded(typed: &[u8]) -> Result<Vec<u8>, String> {
     Ok(bare.map_or(typed.to_vec(), |bare| bare.as_bytes().to_vec()))
 }
 
-/// The kernel's words for an error, without its number; a missing attribute as the tools say it.
-fn words(error: &io::Error) -> String {
+/// Returns an error's description as the real tools print it, without the error number.
+fn describe(error: &io::Error) -> String {
     match error.raw_os_error() {
         Some(libc::ENODATA) => "No such attribute".into(),
         _ => error.to_string().split(" (os error").next().unwrap_or_default().to_owned(),
     }
 }
 
-/// Runs a call on a file, or on what a link leads to.
+/// Runs `call` on a file, following symbolic links.
 fn on<T>(file: &OsString, call: impl FnOnce(Of<'_>) -> nix::Result<T>) -> io::Result<T> {
     Ok(call(Of::Path(&std::fs::canonicalize(file)?))?)
 }
 
-/// The value of an attribute.
+/// Returns the value of an attribute.
 pub fn value(file: &OsString, key: &[u8]) -> io::Result<Vec<u8>> {
     on(file, |of| sys::get_xattr(of, key))
 }
@@ -268,7 +278,7 @@ pub fn value(file: &OsString, key: &[u8]) -> io::Result<Vec<u8>> {
 mod tests {
     use super::*;
 
-    /// Values look as the real tool writes them: quoted text with octal escapes, hex.
+    /// The real tool prints quoted text with octal escapes, or hex.
     #[test]
     fn values_are_written_as_the_real_tool_does() {
         assert_eq!(encoded(b"a\"b", None), b"\"a\\\"b\"");
@@ -277,15 +287,15 @@ mod tests {
         assert_eq!(encoded(b"\x01", None), b"0x01");
     }
 
-    /// What manuals and labs type after `-m`.
+    /// These patterns come from manuals and labs.
     #[test]
     fn names_are_matched_as_manuals_type_it() {
-        let fits = |pattern: &str, name| matches(&plain(pattern), name);
+        let fits = |pattern: &str, name| matches(&simplify(pattern), name);
         assert!(fits(".", "trusted.gfid") && fits("-", "user.x") && fits("^user\\.", "user.x"));
         assert!(fits("trusted.*", "trusted.afr.gv0-client-2") && !fits("^user\\.", "trusted.gfid"));
     }
 
-    /// What is typed for setfattr: hex, quoted, plain; nonsense is refused with words.
+    /// Hex, quoted and plain values are accepted, and invalid hex is refused.
     #[test]
     fn values_are_read_as_they_are_typed() {
         assert_eq!(decoded(b"0x00ff"), Ok(vec![0, 255]));
