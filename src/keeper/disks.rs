@@ -1,4 +1,4 @@
-//! Reading the disks: whatever lies there otherwise than the world's picture says is an event.
+//! Scans the disks, and reports each difference from the world's state as an event.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -9,36 +9,39 @@ use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{Keeper, WORLD_DIR};
-use crate::sandbox::machines;
+use crate::sandbox::{machines, names};
 use crate::world::What;
 use crate::world::disks::{DiskContents, Place};
 
-/// The rest after each reading; after a long one it is longer, so that reading never costs more than a twentieth of a processor.
-const REST: Duration = Duration::from_millis(150);
-/// How long nobody reads while nothing happens; after a long reading it is longer, for less than half a percent.
+/// The minimum pause after a scan. A slow scan lengthens it, so that scanning uses at most 5% of a
+/// CPU.
+const PAUSE: Duration = Duration::from_millis(150);
+/// The time between scans while nothing happens. A slow scan lengthens it, to stay below 0.5% of a
+/// CPU.
 const IDLE: Duration = Duration::from_secs(1);
-/// How long one waits for a disk. One that takes longer (it lies in a mount that is paused) is left alone until it has answered.
-const PATIENCE: Duration = Duration::from_millis(300);
+/// How long to wait for one place. A slower one, such as a paused mount, is skipped until its scan
+/// has finished.
+const SCAN_TIMEOUT: Duration = Duration::from_millis(300);
 
-/// The readings that still wait for their disk.
+/// The scans that are still blocked.
 pub(super) type Slow = Mutex<Vec<(Place, JoinHandle<Vec<DiskContents>>)>>;
 
 impl Keeper {
-    /// Reads the disks until the world ends: after what happens, and now and then.
+    /// Scans the disks after relevant events and periodically, until the world ends.
     pub(super) async fn watch_disks(self: Rc<Self>) {
         loop {
-            let begun = Instant::now();
+            let started = Instant::now();
             self.read_disks().await;
-            let took = begun.elapsed();
-            sleep(REST.max(took * 20)).await;
+            let took = started.elapsed();
+            sleep(PAUSE.max(took * 20)).await;
             let _ = timeout(IDLE.max(took * 200), self.touched.notified()).await;
         }
     }
 
-    /// Reads the disks, one reading after the other, so that an older one never has the last word.
+    /// Scans the disks once. Scans do not overlap, so an older result cannot replace a newer one.
     pub(super) async fn read_disks(self: &Rc<Self>) {
         if self.dir != Path::new(WORLD_DIR) {
-            return; // without a sandbox they are the host's
+            return; // without a sandbox, the paths would be the host's
         }
         let mut slow = self.slow.lock().await;
         slow.retain(|(_, reading)| !reading.is_finished());
@@ -48,14 +51,14 @@ impl Keeper {
             }
             let asked = place.clone();
             let mut reading = spawn_blocking(move || asked.read());
-            match timeout(PATIENCE, &mut reading).await {
+            match timeout(SCAN_TIMEOUT, &mut reading).await {
                 Ok(read) => self.compare(read.unwrap_or_default()),
                 Err(_) => slow.push((place, reading)),
             }
         }
     }
 
-    /// Reports what is otherwise than the picture says.
+    /// Reports the contents that differ from the world's state.
     fn compare(self: &Rc<Self>, read: Vec<DiskContents>) {
         for contents in read {
             if !self.see(|world| world.has(&contents)) {
@@ -64,10 +67,12 @@ impl Keeper {
         }
     }
 
-    /// Where the files of a server, or of what a process sees, are for the keeper.
+    /// Returns the path through which the keeper sees the root directory of a server or a process.
     fn root_of(&self, name: &str) -> Option<PathBuf> {
-        let home = name == machines::HOME_MACHINE;
-        if home {
+        // A brick may be named after any alias of its server.
+        let server = names::server(name);
+        let name = server.as_deref().unwrap_or(name);
+        if name == machines::HOME_MACHINE {
             Some("/".into())
         } else {
             Some(format!("/proc/{}/root", self.role_pid(name).ok()?).into())

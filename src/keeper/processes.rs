@@ -1,5 +1,8 @@
-//! The processes that the keeper starts (Raft nodes, servers' holders): start, stop, watch over, and keep what they
-//! write to standard error. Processes that others started (bricks, mounts, containers) are known by their connection.
+//! Starts, stops and monitors the keeper's own processes (Raft nodes and server holders), and
+//! records their output.
+//!
+//! The keeper knows other processes, such as bricks, mounts and containers, only through their
+//! connections.
 
 use std::collections::{BTreeMap, HashMap};
 use std::os::unix::process::ExitStatusExt;
@@ -7,43 +10,46 @@ use std::process::{ExitStatus, Stdio};
 use std::rc::Rc;
 use std::time::Duration;
 
+use nix::sched::{CloneFlags, setns};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::process::Command;
 
 use super::event_log::command;
+use super::language::{refusal, refusal_about};
 use super::{Keeper, Refusal};
+use crate::i18n::Message;
 use crate::sandbox::machines;
 use crate::world::command::near;
 use crate::world::event::Process;
 use crate::world::{EventId, Name, What};
 
-/// How long a process may take to say hello, and to end after a SIGKILL.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// How long a process may take to connect, or to exit after SIGKILL.
+const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// What the keeper starts, and what of it runs.
+/// The processes that the keeper can start, and those that are running.
 #[derive(Default)]
 pub struct Processes {
-    /// This program's arguments for each; the first says what it is: `node`, `server`.
+    /// The arguments of this program for each process. The first is the role: `node` or `server`.
     programs: BTreeMap<Name, Vec<String>>,
     running: HashMap<Name, i32>,
-    /// Who was just killed, and by which command.
+    /// The processes that were just killed, each with the command that killed it.
     killed: HashMap<Name, EventId>,
 }
 
 impl Processes {
-    /// Whether the keeper starts this process itself.
+    /// Returns true if the keeper starts this process itself.
     pub fn is_ours(&self, name: &str) -> bool {
         self.programs.contains_key(name)
     }
 
-    /// Teaches how a process is started.
+    /// Records the arguments with which a process is started.
     pub fn learn(&mut self, name: &str, args: Vec<String>) {
         self.programs.insert(name.into(), args);
     }
 
-    /// The names of the processes of one role, in order.
+    /// Returns the sorted names of the processes with this role.
     pub fn of_role(&self, role: &str) -> Vec<Name> {
         self.programs
             .iter()
@@ -58,7 +64,7 @@ impl Processes {
 }
 
 impl Keeper {
-    /// Starts a process whose program is known, and returns once it runs. Nothing happens if it runs already.
+    /// Starts a process whose arguments are known. Does nothing if it is already running.
     pub(super) fn start(self: &Rc<Self>, name: &str) -> Result<(), Refusal> {
         let args = self.processes.borrow().programs.get(name).cloned();
         let args = args.ok_or_else(|| self.not_ours(name))?;
@@ -75,8 +81,17 @@ impl Keeper {
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
         command.process_group(0);
-        // SAFETY: one system call between fork and exec. In a sandbox pid 1 sees to it; on a host this does.
-        unsafe { command.pre_exec(|| Ok(nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?)) };
+        let network = if args[0] == "server" { self.connect_server(name)? } else { None };
+        // SAFETY: makes only system calls between fork and exec. The parent-death signal is needed
+        // on a host without a sandbox, where no PID namespace ends the process.
+        unsafe {
+            command.pre_exec(move || {
+                if let Some(namespace) = &network {
+                    setns(namespace, CloneFlags::CLONE_NEWNET)?;
+                }
+                Ok(nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?)
+            })
+        };
         let mut child = command.spawn().map_err(|e| format!("starting {name}: {e}"))?;
         let pid = child.id().map_or(0, u32::cast_signed);
         self.processes.borrow_mut().running.insert(name.into(), pid);
@@ -102,7 +117,8 @@ impl Keeper {
         Ok(())
     }
 
-    /// A node is born with the world's clock: told of it later, it would have held an election at full speed by then.
+    /// Returns the arguments that give a node the world's clock. If the node learned the speed only
+    /// after connecting, it would already have held an election at full speed.
     fn clock_of(&self, role: &str) -> Vec<String> {
         let (speed, frozen) = self.see(|world| (world.speed, world.frozen));
         let clock = ["--speed".into(), speed.to_string()]
@@ -113,10 +129,12 @@ impl Keeper {
 
     fn ended(self: &Rc<Self>, name: &str, status: std::io::Result<ExitStatus>) {
         self.processes.borrow_mut().running.remove(name);
-        self.report_end(name, status.map_or_else(|e| e.to_string(), in_words));
+        let by_command = self.processes.borrow().killed.contains_key(name);
+        self.power_off(name, by_command);
+        self.report_end(name, status.map_or_else(|e| e.to_string(), describe_exit));
     }
 
-    /// Records that a process ended, and for which command.
+    /// Records that a process has exited, and which command caused that.
     pub(super) fn report_end(self: &Rc<Self>, name: &str, how: String) {
         let command = self.processes.borrow_mut().killed.remove(name);
         self.report_of(name, command, What::Process(Process::Ended { how }));
@@ -130,40 +148,47 @@ impl Keeper {
         }
     }
 
-    /// Waits until the role called `name` has introduced itself.
+    /// Waits until the process `name` has connected to the keeper.
     pub(super) async fn connected(&self, name: &str) -> Result<(), Refusal> {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         while self.role_pid(name).is_err() {
             let alive =
                 !self.processes.borrow().is_ours(name) || self.processes.borrow().runs(name);
             if !alive || tokio::time::Instant::now() > deadline {
-                return Err(self.last_words(name));
+                return Err(self.start_failure(name));
             }
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
         Ok(())
     }
 
-    fn last_words(&self, name: &str) -> Refusal {
+    fn start_failure(&self, name: &str) -> Refusal {
         let last = self.see(|world| world.output.get(name).cloned());
-        format!("{name} did not come up: {}", last.unwrap_or_else(|| "it said nothing".into()))
+        match last {
+            Some(why) => {
+                refusal(Message::new("error-start-failed").with("name", name).with("why", why))
+            }
+            None => refusal_about("error-start-silent", name),
+        }
     }
 
-    /// Kills a process with SIGKILL and returns once it is gone.
+    /// Kills a process with SIGKILL and waits until it has exited.
     pub(super) async fn kill(self: &Rc<Self>, name: &str) -> Result<(), Refusal> {
         self.signal(name, Some(Signal::SIGKILL))?;
         self.processes.borrow_mut().killed.extend(command().map(|command| (name.into(), command)));
         let gone = self
-            .until(PATIENCE, |world| world.processes.get(name).is_none_or(|p| !p.is_alive()))
+            .until(TIMEOUT, |world| world.processes.get(name).is_none_or(|p| !p.is_alive()))
             .await;
         if gone {
             Ok(())
         } else {
-            Err(format!("{name} is still there {} s after SIGKILL", PATIENCE.as_secs()))
+            Err(refusal(
+                Message::new("error-survived-kill").with("name", name).with("n", TIMEOUT.as_secs()),
+            ))
         }
     }
 
-    /// Stops a process, or lets it go on: SIGSTOP, SIGCONT.
+    /// Pauses a process with SIGSTOP, or resumes it with SIGCONT.
     pub(super) fn pause(self: &Rc<Self>, name: &str, stops: bool) -> Result<(), Refusal> {
         let (signal, now) = if stops {
             (Signal::SIGSTOP, Process::Paused)
@@ -175,28 +200,28 @@ impl Keeper {
         Ok(())
     }
 
-    /// Sends a signal; without one it is only seen whether that could be done.
+    /// Sends a signal. With `None`, only checks that a signal could be sent.
     pub(super) fn signal(&self, name: &str, signal: Option<Signal>) -> Result<(), Refusal> {
         let ours = self.processes.borrow().running.get(name).copied();
         let pid = ours.map_or_else(|| self.role_pid(name), Ok)?;
         kill(Pid::from_raw(pid), signal)
-            .map_err(|e| format!("{name} (pid {pid}) takes no signal: {e}"))
+            .map_err(|e| refusal(Message::new("error-signal").with("name", name).with("why", e)))
     }
 
-    /// Why nobody of this name can be reached.
+    /// Returns the error for a process that is unknown or not running.
     pub(super) fn no_such(&self, name: &str) -> Refusal {
         let names: Vec<Name> = self.see(|world| world.processes.keys().cloned().collect());
-        let servers = (1..=machines::SERVERS).map(|i| format!("server{i}"));
+        let servers = machines::servers();
         let all: Vec<Name> = names.iter().cloned().chain(servers).collect();
         match near(name, all.iter().map(String::as_str)) {
-            Some(same) if same == name => {
-                format!("{name} does not run; `lab start {name}` starts it")
+            Some(same) if same == name => refusal_about("error-not-running", name),
+            Some(near) => {
+                refusal(Message::new("error-unknown-near").with("name", name).with("near", near))
             }
-            Some(near) => format!("there is no {name}; did you mean {near}?"),
-            None if names.is_empty() => {
-                format!("there is no {name}; `lab nodes 3` makes n1, n2 and n3")
-            }
-            None => format!("there is no {name}; there are: {}", names.join(" ")),
+            None if names.is_empty() => refusal_about("error-no-nodes", name),
+            None => refusal(
+                Message::new("error-unknown").with("name", name).with("all", names.join(" ")),
+            ),
         }
     }
 
@@ -205,16 +230,16 @@ impl Keeper {
         match role.as_deref() {
             Some("brick") => {
                 let server = name.split(':').next().unwrap_or(name);
-                format!("{name} is started by its manager, and that by `lab start {server}`")
+                refusal(Message::new("error-start-brick").with("name", name).with("server", server))
             }
-            Some("mount" | "client") => format!("{name} is started by mount(8): mount it again"),
-            Some("container") => format!("{name} is started by `lxc-start`"),
+            Some("mount" | "client") => refusal_about("error-start-mount", name),
+            Some("container") => refusal_about("error-start-container", name),
             _ => self.no_such(name),
         }
     }
 }
 
-fn in_words(status: ExitStatus) -> String {
+fn describe_exit(status: ExitStatus) -> String {
     match (status.code(), status.signal().and_then(|number| Signal::try_from(number).ok())) {
         (Some(code), _) => format!("exited with {code}"),
         (None, Some(signal)) => format!("killed by {signal}"),

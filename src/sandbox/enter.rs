@@ -211,7 +211,8 @@ fn terminal() -> Option<BorrowedFd<'static>> {
 /// Turns off the modes of full-screen programs: alternate screen, hidden cursor, bracketed paste,
 /// mouse reports and application keys. It enters the alternate screen first, because leaving it
 /// while on the main screen would move the cursor.
-const RESET_MODES: &str = "\x1b[?1049h\x1b[?1049l\x1b[?25h\x1b[?1;1000;1002;1003;1006;2004l\x1b>\x1b[0m";
+const RESET_MODES: &str =
+    "\x1b[?1049h\x1b[?1049l\x1b[?25h\x1b[?1;1000;1002;1003;1006;2004l\x1b>\x1b[0m";
 
 /// Restores the terminal's settings. With `plain`, also turns off the modes that a killed
 /// full-screen program may have left on.
@@ -296,8 +297,7 @@ fn give_terminal(group: Pid) {
 /// Replaces this process with the command. Returns an exit code only on failure.
 fn exec(argv: &[OsString], dir: &Path, world: &str) -> u8 {
     let _ = forwarded().thread_unblock();
-    let there =
-        || chdir(dir).when(|| format!("entering {} inside the world", dir.display()));
+    let there = || chdir(dir).when(|| format!("entering {} inside the world", dir.display()));
     if let Err(error) = pass().and_then(|()| there()) {
         eprintln!("terrarium: {error}");
         return FAILED;

@@ -37,6 +37,8 @@ pub(super) const RANGE: u32 = 65536;
 /// SSSD assigns IDs up to 2000200000, and systemd gives containers IDs up to 1879048191. FreeIPA's
 /// subordinate IDs start at 2147483648.
 pub const NOBODYS: u32 = 2_100_000_000;
+/// The owner of a pinned working folder. The folder's mount maps this id, but the world does not.
+pub(super) const PINNED_OWNER: u32 = NOBODYS + RANGE;
 
 /// How the ids of a new user namespace are mapped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,6 +49,8 @@ pub enum Ids {
     Same,
     /// The range that starts at [`NOBODYS`], for the host's root. The process switches to ID 0.
     Nobodys,
+    /// Like `Nobodys`, plus the owner of a pinned working folder. For idmapped mounts only.
+    Mounts,
 }
 
 /// Runs `body` in a child process in the new namespaces `spaces`. With `ids`, the child also gets a
@@ -92,8 +96,7 @@ pub fn become_root() -> Result<()> {
 /// of the host's root as owned by the world's root.
 pub fn nobodys() -> Result<OwnedFd> {
     // The child is killed long before the sleep ends.
-    let child =
-        in_namespaces(CloneFlags::empty(), Some(Ids::Nobodys), || u8::from(sleep(60) == 0))?;
+    let child = in_namespaces(CloneFlags::empty(), Some(Ids::Mounts), || u8::from(sleep(60) == 0))?;
     let namespace = File::open(format!("/proc/{child}/ns/user"));
     let _ = kill(child, Signal::SIGKILL);
     code_of(child);
@@ -138,6 +141,9 @@ fn map(pid: Pid, ids: Ids) -> io::Result<()> {
         Ids::Nobodys => ["uid_map", "gid_map"]
             .into_iter()
             .try_for_each(|name| write(name, format!("0 {NOBODYS} {RANGE}\n"))),
+        Ids::Mounts => ["uid_map", "gid_map"].into_iter().try_for_each(|name| {
+            write(name, format!("0 {NOBODYS} {RANGE}\n{PINNED_OWNER} {PINNED_OWNER} 1\n"))
+        }),
     }
 }
 

@@ -36,7 +36,9 @@ pub fn become_init(
     let program =
         CString::new(format!("{}/terrarium", shims::BIN)).expect("no zero byte in our own path");
     let fds = [alive, ready, socket.as_raw_fd()];
-    fds.iter().try_for_each(|fd| inherited::keep_on_exec(*fd)).when(|| "passing descriptors to init")?;
+    fds.iter()
+        .try_for_each(|fd| inherited::keep_on_exec(*fd))
+        .when(|| "passing descriptors to init")?;
     let words = ["terrarium".into(), "init".into(), name.into(), seed.to_string()];
     let args: Vec<CString> = words
         .into_iter()

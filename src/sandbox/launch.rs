@@ -167,12 +167,12 @@ fn launch(spec: &Spec, [alive, ready]: [RawFd; 2]) -> Result<u8> {
     SigSet::all().thread_unblock().when(|| "unblocking signals")?;
     inherited::keep_only([alive, ready]).when(|| "closing inherited descriptors")?;
     prctl::set_pdeathsig(None::<Signal>).when(|| "clearing the parent-death signal")?;
-    let world = outer_stage(spec, [alive, ready]).inspect_err(|error| report_failure(ready, error))?;
+    let world =
+        outer_stage(spec, [alive, ready]).inspect_err(|error| report_failure(ready, error))?;
     // SAFETY: the opener made this descriptor for us, and we never close it.
     let alive = unsafe { BorrowedFd::borrow_raw(alive) };
-    let watched = unistd::close(ready)
-        .when(|| "closing the status pipe")
-        .and_then(|()| watch(world, alive));
+    let watched =
+        unistd::close(ready).when(|| "closing the status pipe").and_then(|()| watch(world, alive));
     let code = code_of(world);
     cgroup::remove(&spec.place.name);
     if spec.place.is_passing() {

@@ -5,13 +5,11 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4, TcpListener};
 
 use super::{Error, Result};
+use crate::world::reporter;
 pub use crate::world::{NODES, SERVERS};
 
 /// The server on which the world's shell runs.
 pub const HOME_MACHINE: &str = "server1";
-
-/// The file that holds the built-in name of the server, which `hostname` does not change.
-pub(super) const IDENTITY: &str = "/run/terrarium-server";
 
 pub const SWITCH_PORT: u16 = 7000;
 
@@ -86,13 +84,12 @@ pub(crate) fn is_server(name: &str) -> bool {
 /// Returns the built-in name of the server that this process runs on. Returns `None` in a container
 /// and outside a world.
 pub(crate) fn current_server() -> Option<String> {
-    std::fs::read_to_string(IDENTITY).ok().filter(|name| is_server(name))
+    std::fs::read_to_string(reporter::SERVER_NAME_FILE).ok().filter(|name| is_server(name))
 }
 
 /// Returns the built-in name of this server, or else the host name.
 pub(crate) fn current() -> String {
-    let host_name = || nix::unistd::gethostname().unwrap_or_default();
-    current_server().unwrap_or_else(|| host_name().to_string_lossy().into_owned())
+    reporter::own_machine()
 }
 
 /// Returns true if `name` is a valid host name.

@@ -59,7 +59,9 @@ pub(crate) mod server_processes;
 pub mod shims;
 pub(crate) mod spare_disk;
 mod system_files;
+pub(crate) mod working_folder;
 pub mod world_folder;
+pub(crate) mod world_storage;
 
 use std::path::PathBuf;
 

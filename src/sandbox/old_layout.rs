@@ -170,9 +170,9 @@ pub(super) fn adopt_shared_files(server: &str, stored: &Path) -> Result<()> {
 fn copy_directories(from: &Path, to: &Path, depth: usize) -> io::Result<()> {
     fs::create_dir_all(to)?;
     let entries = fs::read_dir(from).into_iter().flatten().flatten().filter(|_| depth > 0);
-    entries
-        .filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()))
-        .try_for_each(|entry| copy_directories(&entry.path(), &to.join(entry.file_name()), depth - 1))
+    entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).try_for_each(
+        |entry| copy_directories(&entry.path(), &to.join(entry.file_name()), depth - 1),
+    )
 }
 
 /// Returns the paths of a server's bricks according to a version 1 glusterd store.

@@ -87,7 +87,8 @@ pub fn become_server(name: &str) -> Result<()> {
 /// world opened. The kernel refuses to unmount the rest, because those mounts are locked.
 fn detach_user_mounts() {
     let targets = mounts::table().into_iter().rev().map(|mount| mount.target);
-    for target in targets.filter(|target| target.parent().is_some() && target != Path::new("/proc")) {
+    for target in targets.filter(|target| target.parent().is_some() && target != Path::new("/proc"))
+    {
         let _ = umount2(&target, MntFlags::MNT_DETACH | MntFlags::UMOUNT_NOFOLLOW);
     }
 }

@@ -13,6 +13,7 @@ use nix::unistd::sethostname;
 use super::detached_tree::Tree;
 use super::mounts::{make_dirs, make_mount_point, move_aside, tmpfs};
 use super::{Result, While, layers, machines, shims};
+use crate::world::reporter::SERVER_NAME_FILE;
 
 /// Lists the paths that all servers share, separated by NUL bytes.
 const SHARED_LIST: &str = "/run/terrarium/shared";
@@ -39,7 +40,7 @@ pub(super) fn create_directories(server: &str) -> Result<()> {
     make_mount_point(Path::new("/run"))?;
     tmpfs(Path::new("/run"), "mode=755")?;
     ["/run/lock", "/run/gluster"].iter().try_for_each(|dir| make_dirs(Path::new(dir)))?;
-    write(machines::IDENTITY, server)?;
+    write(SERVER_NAME_FILE, server)?;
     for dir in ["/home", "/opt"] {
         // The user may have replaced it with a file or a link.
         let _ = fs::create_dir(dir);
@@ -54,7 +55,8 @@ pub(super) fn write_configuration(server: &str) -> Result<()> {
     write("/etc/fstab", "# <file system> <mount point> <type> <options> <dump> <pass>\n")?;
     // The host's /etc/profile resets PATH.
     let profile = format!("PATH={}:$PATH\n", shims::BIN);
-    for (path, text) in [("/root/.bashrc", "complete -C lab lab\n"), ("/root/.profile", &profile)] {
+    let bashrc = include_str!("../../assets/world.bashrc");
+    for (path, text) in [("/root/.bashrc", bashrc), ("/root/.profile", &profile)] {
         if fs::symlink_metadata(path).is_err() {
             write(path, text)?;
         }

@@ -82,7 +82,10 @@ pub fn get(args: &[OsString]) -> ExitCode {
     let options: Get = super::parse("getfattr", args);
     let pattern = simplify(&options.pattern);
     if pattern.contains(['[', '(', '|', '*', '+', '?', '$']) {
-        eprintln!("getfattr: {}", Message::new("getfattr-pattern").with("pattern", &options.pattern));
+        eprintln!(
+            "getfattr: {}",
+            Message::new("getfattr-pattern").with("pattern", &options.pattern)
+        );
         return ExitCode::FAILURE;
     }
     let mut progress = Progress::default();
@@ -114,7 +117,12 @@ struct Progress {
     failed: bool,
 }
 
-fn show(options: &Get, pattern: &str, file: &OsString, progress: &mut Progress) -> Result<(), String> {
+fn show(
+    options: &Get,
+    pattern: &str,
+    file: &OsString,
+    progress: &mut Progress,
+) -> Result<(), String> {
     let shown = file.to_string_lossy();
     let failed = |e: io::Error| format!("getfattr: {shown}: {}", describe(&e));
     let pairs = match &options.name {

@@ -37,7 +37,8 @@ pub(super) fn reboot(args: &[OsString]) -> ExitCode {
 
 fn switch_off(words: &[String], restart: bool) -> ExitCode {
     const FLAGS: &str = "-h -H -P -p -r -f --halt --poweroff --reboot --force --no-wall";
-    let is_unknown = |word: &&String| word.starts_with('-') && !FLAGS.split(' ').any(|f| f == *word);
+    let is_unknown =
+        |word: &&String| word.starts_with('-') && !FLAGS.split(' ').any(|f| f == *word);
     match words.iter().find(is_unknown) {
         Some(flag) if flag == "--help" => say(&format!("{}\n", Message::new("power-usage"))),
         Some(_) => return fail(Message::new("power-usage"), 1),

@@ -150,7 +150,11 @@ fn set_marker(path: &Path, present: bool) -> Result<(), Message> {
 
 impl Unit {
     fn disabled_marker(self, name: &str) -> PathBuf {
-        Path::new(server::DISABLED_UNITS).join(if self == Self::Glusterd { "glusterd" } else { name })
+        Path::new(server::DISABLED_UNITS).join(if self == Self::Glusterd {
+            "glusterd"
+        } else {
+            name
+        })
     }
 
     /// Returns the unit's processes on this server.

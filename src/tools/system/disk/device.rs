@@ -22,7 +22,8 @@ fn value_of<'a>(words: &'a [String], flag: &str) -> Option<&'a str> {
 /// Returns the position of the device argument, if there is one. Fails for any device other than
 /// the spare disk.
 fn find_device(words: &[String]) -> Result<Option<usize>, Message> {
-    match words.iter().position(|word| word.starts_with("/dev/") && !word.starts_with("/dev/shm/")) {
+    match words.iter().position(|word| word.starts_with("/dev/") && !word.starts_with("/dev/shm/"))
+    {
         Some(index) if !spare_disk::is_device(&words[index]) => {
             Err(Message::new("disk-no-such-device").with("device", &words[index]))
         }
@@ -34,7 +35,9 @@ fn find_device(words: &[String]) -> Result<Option<usize>, Message> {
 pub(in crate::tools::system) fn mkfs(args: &[OsString]) -> ExitCode {
     let words = words(args);
     match find_device(&words) {
-        Ok(Some(index)) => format(&words, index).map_or_else(|e| fail(e, 1), |()| ExitCode::SUCCESS),
+        Ok(Some(index)) => {
+            format(&words, index).map_or_else(|e| fail(e, 1), |()| ExitCode::SUCCESS)
+        }
         Ok(None) if crate::sandbox::shims::real(name()).is_some() => exec_real(args),
         Ok(None) => fail(Message::new("disk-mkfs-usage").with("program", name()), 1),
         Err(error) => fail(error, 1),

@@ -112,10 +112,11 @@ fn align(titles: &[&str], rows: &[Vec<String>]) -> String {
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
     let widths: Vec<usize> = (0..titles.len()).map(|column| width(column).unwrap_or(0)).collect();
     let line = |row: &Vec<String>| {
-        let cells = row.iter().zip(titles).zip(&widths).map(|((cell, title), width)| match *title {
-            "Filesystem" | "Type" | "File" | "Mounted" => format!("{cell:<width$} "),
-            _ => format!("{cell:>width$} "),
-        });
+        let cells =
+            row.iter().zip(titles).zip(&widths).map(|((cell, title), width)| match *title {
+                "Filesystem" | "Type" | "File" | "Mounted" => format!("{cell:<width$} "),
+                _ => format!("{cell:>width$} "),
+            });
         format!("{}\n", cells.collect::<String>().trim_end())
     };
     rows.iter().map(line).collect()

@@ -39,7 +39,8 @@ impl Request {
         let mut words = words.iter().cloned();
         while let Some(word) = words.next() {
             if let Some(long) = word.strip_prefix("--") {
-                let (name, value) = long.split_once('=').map_or((long, None), |(n, v)| (n, Some(v)));
+                let (name, value) =
+                    long.split_once('=').map_or((long, None), |(n, v)| (n, Some(v)));
                 let letter = match name {
                     "types" => 't',
                     "options" => 'o',

@@ -71,7 +71,9 @@ fn parse_rich_rule(text: &str) -> Result<Vec<Rule>, Message> {
             ("address", address) => words.extend(["-d", address]),
             ("port", ports) => words.extend(["--dport", ports]),
             ("protocol" | "value", protocol) => words.extend(["-p", protocol]),
-            ("name", "glusterfs") => words.extend(["-p", "tcp", "--dport", "24007:24009,49152:49664"]),
+            ("name", "glusterfs") => {
+                words.extend(["-p", "tcp", "--dport", "24007:24009,49152:49664"])
+            }
             ("name", service) => words.extend(["-p", "tcp", "--dport", service]),
             ("accept", "") => words.extend(["-j", "ACCEPT"]),
             ("drop", "") => words.extend(["-j", "DROP"]),
@@ -138,7 +140,9 @@ fn run(options: &[(String, String)]) -> Result<u8, Message> {
     let get = |name: &str| options.iter().find(|(it, _)| it == name).map(|(_, it)| it.as_str());
     let (zone, is_permanent) = (get("zone").unwrap_or(DEFAULT_ZONE), get("permanent").is_some());
     if !ZONES.split(' ').any(|known| known == zone) {
-        return Err(Message::new("firewall-bad-value").with("option", "--zone").with("value", zone));
+        return Err(Message::new("firewall-bad-value")
+            .with("option", "--zone")
+            .with("value", zone));
     }
     let saved: Option<Settings> = settings::load(if is_permanent { PERMANENT } else { RUNTIME })?;
     let is_first_use = saved.is_none();
@@ -148,7 +152,8 @@ fn run(options: &[(String, String)]) -> Result<u8, Message> {
         return Err(Message::new("firewalld-usage"));
     }
     for (name, value) in actions.by_ref() {
-        let entry = |kind: &str| Entry { zone: zone.into(), kind: kind.into(), value: value.into() };
+        let entry =
+            |kind: &str| Entry { zone: zone.into(), kind: kind.into(), value: value.into() };
         let (verb, kind) = name.split_once('-').unwrap_or((name, ""));
         if let Some(text) = describe(&current, zone, name) {
             say(&format!("{text}\n"));
@@ -166,7 +171,8 @@ fn run(options: &[(String, String)]) -> Result<u8, Message> {
                 current.entries.retain(|other| *other != entry(kind));
             }
             ("query", kind) if KINDS.contains(&kind) || kind == "panic" => {
-                let yes = kind == "panic" && current.panic || current.entries.contains(&entry(kind));
+                let yes =
+                    kind == "panic" && current.panic || current.entries.contains(&entry(kind));
                 say(if yes { "yes\n" } else { "no\n" });
                 return Ok(u8::from(!yes));
             }
@@ -205,7 +211,8 @@ fn describe(current: &Settings, zone: &str, option: &str) -> Option<String> {
                 "block" => "REJECT",
                 _ => "ACCEPT",
             };
-            let lines = KINDS.map(|kind| format!("  {}s: {}", kind.replace('-', " "), values(kind)));
+            let lines =
+                KINDS.map(|kind| format!("  {}s: {}", kind.replace('-', " "), values(kind)));
             format!("{zone}\n  target: {target}\n{}", lines.join("\n"))
         }
         _ => {

@@ -48,7 +48,8 @@ fn parse(words: Vec<String>) -> Result<Invocation, Message> {
     while let Some(word) = words.next() {
         // Listing flags may be combined with the command, as in `-nvL`.
         let short = word.strip_prefix('-').unwrap_or("?").replace(['n', 'v', 'x'], "");
-        let is_command = |(letter, long): &&(char, &str)| word == *long || short == letter.to_string();
+        let is_command =
+            |(letter, long): &&(char, &str)| word == *long || short == letter.to_string();
         if let Some((letter, _)) = COMMANDS.iter().find(is_command) {
             parsed.command = Some(*letter);
             while let Some(operand) = words.next_if(|next| !next.starts_with(['-', '!'])) {
@@ -172,7 +173,8 @@ fn list(table: &Table, selected: std::ops::Range<usize>, line_numbers: bool) -> 
         let mut text = format!("Chain {} (policy {})\n", CHAINS[index], chain.policy.name());
         text += &row("num", ["target", "prot", "source", "destination", ""], "opt");
         for (number, rule) in (1..).zip(&chain.rules) {
-            let mut cells = [rule.verdict.name(), "all", "0.0.0.0/0", "0.0.0.0/0", ""].map(String::from);
+            let mut cells =
+                [rule.verdict.name(), "all", "0.0.0.0/0", "0.0.0.0/0", ""].map(String::from);
             for (test, negated) in &rule.tests {
                 let (text, not) = (test.to_string(), if *negated { "!" } else { "" });
                 let (flag, value) = text.split_once(' ').unwrap_or_default();

@@ -38,7 +38,11 @@ pub(super) fn replace(name: &str, chains: &Chains) -> Result<(), Message> {
         for expressions in chain.rules.iter().flat_map(compile) {
             // Table, chain, expressions.
             let body = [table.clone(), text(2, name), nested(4, &[expressions])];
-            batch.extend(command(libc::NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, &body.concat()));
+            batch.extend(command(
+                libc::NFT_MSG_NEWRULE,
+                NLM_F_CREATE | NLM_F_APPEND,
+                &body.concat(),
+            ));
             count += 1;
         }
     }
@@ -165,7 +169,12 @@ fn batch_marker(kind: i32) -> Vec<u8> {
 }
 
 fn command(kind: i32, flags: i32, body: &[u8]) -> Vec<u8> {
-    message(libc::NFNL_SUBSYS_NFTABLES << 8 | kind, flags, [libc::NFPROTO_IPV4 as u8, 0, 0, 0], body)
+    message(
+        libc::NFNL_SUBSYS_NFTABLES << 8 | kind,
+        flags,
+        [libc::NFPROTO_IPV4 as u8, 0, 0, 0],
+        body,
+    )
 }
 
 /// Encodes a `struct nlmsghdr`, a `struct nfgenmsg` and the attributes.

@@ -26,7 +26,8 @@ pub(super) enum Verdict {
 
 impl Verdict {
     pub fn parse(name: &str) -> Result<Self, Message> {
-        let found = [Self::Accept, Self::Drop, Self::Reject].into_iter().find(|it| it.name() == name);
+        let found =
+            [Self::Accept, Self::Drop, Self::Reject].into_iter().find(|it| it.name() == name);
         found.ok_or_else(|| Message::new("firewall-unknown-target").with("target", name))
     }
 
@@ -104,7 +105,8 @@ impl Rule {
                         rule.tests.push((test.clone(), negated));
                         rule
                     };
-                    let all = rules.iter().flat_map(|rule| alternatives.iter().map(|t| with(rule, t)));
+                    let all =
+                        rules.iter().flat_map(|rule| alternatives.iter().map(|t| with(rule, t)));
                     rules = all.collect();
                 }
             }
@@ -127,7 +129,8 @@ impl Rule {
 impl Test {
     /// Parses one option. Returns several alternatives for a list of addresses.
     fn parse(flag: &str, value: &str) -> Result<Vec<Self>, Message> {
-        let invalid = || Message::new("firewall-bad-value").with("option", flag).with("value", value);
+        let invalid =
+            || Message::new("firewall-bad-value").with("option", flag).with("value", value);
         let networks = |make: fn(Ipv4Addr, u8) -> Self| {
             let parse = |text| parse_network(text).map(|(address, prefix)| make(address, prefix));
             value.split(',').map(parse).collect::<Option<Vec<_>>>().ok_or_else(invalid)

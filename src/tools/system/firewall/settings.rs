@@ -16,6 +16,7 @@ pub(super) fn load<T: DeserializeOwned>(path: &str) -> Result<Option<T>, Message
 }
 
 pub(super) fn save(path: &str, settings: &impl Serialize) -> Result<(), Message> {
-    let failed = |error| Message::new("system-cannot-write").with("path", path).with("reason", error);
+    let failed =
+        |error| Message::new("system-cannot-write").with("path", path).with("reason", error);
     stored::write(Path::new(path), settings).map_err(failed)
 }

@@ -42,7 +42,8 @@ fn parse_rule(words: &[&str]) -> Result<Vec<Rule>, Message> {
             ["in", rest @ ..] | ["comment", _, rest @ ..] => rest,
             [side @ ("from" | "to"), address, rest @ ..] => {
                 let flag;
-                (flag, port_flag) = if *side == "from" { ("-s", "--sport") } else { ("-d", "--dport") };
+                (flag, port_flag) =
+                    if *side == "from" { ("-s", "--sport") } else { ("-d", "--dport") };
                 if *address != "any" {
                     options.extend([flag, address]);
                 }
@@ -113,7 +114,8 @@ fn run(words: &[&str]) -> Result<String, Message> {
         ["help" | "--help"] => return Ok(Message::new("ufw-usage").to_string()),
         ["status", ..] if !current.enabled => return Ok("Status: inactive".into()),
         ["status", ..] => {
-            let lines = (1..).zip(&current.rules).map(|(n, (text, _))| format!("\n[{n:>2}] {text}"));
+            let lines =
+                (1..).zip(&current.rules).map(|(n, (text, _))| format!("\n[{n:>2}] {text}"));
             return Ok(format!("Status: active\n{}", lines.collect::<String>()));
         }
         ["enable"] => {
@@ -149,7 +151,8 @@ fn run(words: &[&str]) -> Result<String, Message> {
         rule => {
             let rules = parse_rule(rule)?;
             // As in ufw, a rule for the same traffic replaces the old one.
-            let tests = |rules: &[Rule]| rules.iter().map(|it| it.tests.clone()).collect::<Vec<_>>();
+            let tests =
+                |rules: &[Rule]| rules.iter().map(|it| it.tests.clone()).collect::<Vec<_>>();
             match current.rules.iter_mut().find(|(_, other)| tests(other) == tests(&rules)) {
                 Some(old) => *old = (rule.join(" "), rules),
                 None => current.rules.push((rule.join(" "), rules)),

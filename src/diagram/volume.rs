@@ -1,0 +1,473 @@
+//! A volume: its mount spans the servers like a roof, and what is written goes down to the bricks. A brick is a plate with its files
+//! in it: lit where a copy is current, dark where it is old. Before there is a volume the servers stand there, and whom they know.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use fluent_bundle::FluentValue;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Modifier;
+use ratatui::text::Line;
+
+use super::canvas::Canvas;
+use super::caption::say;
+use super::headline::Sentences;
+use super::name_table::{Cell, beside, surplus};
+use super::scene::Scene;
+use super::theme::Paint;
+use super::width::{clip, columns, gap, left, tail};
+use super::wrap::wrap;
+use super::{large_node, node_box, request};
+use crate::i18n::size;
+use crate::raft::Term;
+use crate::volume::definition::{Brick, Status, Volume};
+use crate::volume::replicate::{Kids, Shape};
+use crate::world::volume::{Copies, Copy};
+use crate::world::world_state::{Process, State};
+use crate::world::{Event, What};
+
+/// The least columns of a brick.
+const LEAST: u16 = 17;
+
+/// Draws the servers, with what the volume in which something happened last has on them.
+pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
+    let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
+    let (sentences, paint): (_, fn(&mut Canvas<'_>, &Scene<'_>, Rect)) =
+        match scene.world.volume.latest() {
+            Some(volume) => (sentences(scene, volume), bricks),
+            None => (acquaintance(scene), pool),
+        };
+    let rest = say(&mut canvas, scene, sentences);
+    paint(&mut canvas, scene, rest);
+}
+
+/// The servers with a manager, and whether one knows another and reaches it.
+fn managers<'a>(scene: &Scene<'a>) -> (Vec<&'a str>, impl Fn(&str, &str) -> bool) {
+    let world = scene.world;
+    let known = || world.volume.pool.values().flatten().map(|(peer, _)| peer);
+    // One that was switched off and that nobody knows is not there.
+    let is_there = |one: &&Process| {
+        one.role == "glusterd" && (one.is_alive() || known().any(|peer| *peer == one.machine))
+    };
+    let managers = world.processes.values().filter(is_there);
+    let knows = |a: &str, b: &str| {
+        let peers = world.volume.pool.get(&format!("{a}/glusterd"));
+        peers.is_some_and(|peers| peers.iter().any(|(peer, up)| peer == b && *up))
+    };
+    let all: BTreeSet<&str> = managers.map(|process| process.machine.as_str()).collect();
+    (all.into_iter().collect(), move |a: &str, b: &str| knows(a, b) || knows(b, a))
+}
+
+/// How far the pool is.
+fn acquaintance(scene: &Scene<'_>) -> Sentences {
+    let (servers, knows) = managers(scene);
+    let texts = &scene.texts;
+    let alone: Vec<&str> =
+        servers.iter().copied().filter(|a| !servers.iter().any(|b| knows(a, b))).collect();
+    let id = match (servers.len(), alone.len()) {
+        (0, _) => return Sentences { rest: scene.tr("volume-empty"), ..Sentences::default() },
+        (all, alone) if all == alone => "pool-none",
+        (_, 0) => "pool-whole",
+        _ => "pool-part",
+    };
+    let blanks = [("count", servers.len().into()), ("alone", texts.list(&alone).into())];
+    let say = |id: &str| texts.with(id, &blanks);
+    Sentences { head: say(id), rest: say(&format!("{id}-rest")), why: say("pool-why") }
+}
+
+/// The servers, lit where they know another.
+fn pool(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
+    let (servers, knows) = managers(scene);
+    // Each tells of all others.
+    let high = area.height.min(2 + u16::try_from(servers.len()).unwrap_or(0).max(3));
+    let area = Rect { height: high, y: area.y + (area.height - high) / 3, ..area };
+    for (server, at) in servers.iter().zip(beside(area, servers.len())) {
+        let known: Vec<&str> =
+            servers.iter().copied().filter(|other| knows(server, other)).collect();
+        let (ground, ink) = match known.is_empty() {
+            true => (canvas.theme.on(Paint::Text, Paint::Raised), Paint::Bright),
+            false => (canvas.theme.on(Paint::Ink, Paint::Lit(1)), Paint::Ink),
+        };
+        node_box::body(canvas, at, (ground, ground));
+        let (x, room) = (at.x + 2, at.width.saturating_sub(3));
+        let strong =
+            if known.is_empty() { scene.of(ink) } else { ground }.add_modifier(Modifier::BOLD);
+        canvas.fit(x, at.y + 1, room, server, strong);
+        let words = if known.is_empty() { "pool-alone" } else { "pool-knows" };
+        let words = scene.texts.with(words, &[("who", scene.texts.list(&known).into())]);
+        let words = wrap(&Line::from(words), room.into());
+        for (line, y) in words.iter().zip(at.y + 2..at.bottom()) {
+            canvas.fit(x, y, room, &line.to_string(), ground);
+        }
+    }
+}
+
+fn process<'a>(scene: &Scene<'a>, brick: &Brick) -> Option<&'a Process> {
+    scene.world.processes.get(&brick.name())
+}
+
+/// The volume over its bricks, if there is one: those of one replica set side by side.
+pub fn bricks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
+    let Some(volume) = scene.world.volume.latest() else { return };
+    let count = volume.bricks.len();
+    let abreast = if volume.is_replicated() {
+        volume.replica
+    } else {
+        count.min((area.width / LEAST).max(1).into())
+    };
+    let lines = u16::try_from(count.div_ceil(abreast)).unwrap_or(u16::MAX).max(1);
+    let files = files(scene, volume);
+    // What the plates do not need is for the ways to them; of a larger plate one sees more from afar.
+    let needed = 6 + 2 * u16::try_from(files.len()).unwrap_or(0).max(2);
+    let spare = if is_far(canvas, scene) {
+        0
+    } else {
+        area.height.saturating_sub(needed.saturating_mul(lines) + 2)
+    };
+    let ways = 1 + spare.clamp(u16::from(area.height > 12), 6);
+    let roof = Rect { x: area.x + 1, width: area.width.saturating_sub(2), height: 1, ..area };
+    self::roof(canvas, scene, volume, roof);
+    let below = Rect {
+        y: roof.bottom() + ways,
+        height: area.height.saturating_sub(roof.height + ways),
+        ..area
+    };
+    let high = below.height / lines;
+    for (line, bricks) in (0..).zip((0..count).collect::<Vec<_>>().chunks(abreast)) {
+        let row = Rect {
+            y: below.y + line * high,
+            height: high.saturating_sub(u16::from(line + 1 < lines)),
+            ..below
+        };
+        for (i, at) in bricks.iter().zip(beside(row, abreast)) {
+            if line == 0 {
+                way(
+                    canvas,
+                    scene,
+                    &volume.bricks[*i],
+                    Rect { y: roof.bottom(), height: ways, ..at },
+                );
+            }
+            brick(canvas, scene, volume, *i, at, &files);
+        }
+    }
+}
+
+/// Whether all is drawn large: for a hall, or because there is so much room.
+fn is_far(canvas: &Canvas<'_>, scene: &Scene<'_>) -> bool {
+    scene.presenting || canvas.area.height > 30
+}
+
+/// The mount, over all of them.
+fn roof(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, at: Rect) {
+    let mount = scene
+        .world
+        .volume
+        .mounts
+        .iter()
+        .find(|(_, mounted)| *mounted == volume.name)
+        .map(|(at, _)| at);
+    let process = mount.and_then(|at| scene.world.processes.get(&format!("mount:{at}")));
+    let bad = canvas.theme.on(Paint::Refusal, Paint::Refused);
+    let (style, id) = match process.map(|process| &process.state) {
+        _ if mount.is_none() => (canvas.theme.on(Paint::Text, Paint::Raised), "volume-unmounted"),
+        Some(State::Ended(_)) => (bad, "volume-mount-dead"),
+        Some(State::Paused) => (bad, "volume-mount-paused"),
+        _ => (canvas.theme.on(Paint::Ink, Paint::Lit(1)), "volume-volume"),
+    };
+    canvas.fill(at, style);
+    let words = scene.texts.with(id, &[("volume", volume.name.as_str().into())]);
+    let name = mount.unwrap_or(&volume.name);
+    let wide = u16::try_from(columns(name) + 1 + columns(&words)).unwrap_or(u16::MAX);
+    let x = at.x + at.width.saturating_sub(wide) / 2;
+    let end =
+        canvas.fit(x, at.y, at.right().saturating_sub(x), name, style.add_modifier(Modifier::BOLD))
+            + 1;
+    canvas.fit(end, at.y, at.right().saturating_sub(end), &words, style);
+}
+
+/// What goes down to a brick: the last request, if it was just now.
+fn way(canvas: &mut Canvas<'_>, scene: &Scene<'_>, brick: &Brick, at: Rect) {
+    let up = scene.world.is_up(&brick.name());
+    let middle = at.x + at.width / 2;
+    for dot in 0..at.height * 2 {
+        let style = canvas.theme.of(if up { Paint::Half(1) } else { Paint::Way });
+        canvas.dot((f64::from(middle * 2), f64::from(at.y * 4 + dot * 2)), style);
+    }
+    canvas.settle();
+    let (text, style) = match request::to(scene, &brick.name()) {
+        _ if !up => ("✗".into(), scene.of(Paint::Bad)),
+        Some((what, path, there)) => {
+            let (mark, ground) = if there { ("✓ ", Paint::Good) } else { ("", Paint::Soft(1)) };
+            let whole = format!(" {mark}{} {path} ", request::word(scene, what));
+            let fits = columns(&whole) <= at.width.into();
+            (
+                if fits { whole } else { format!(" {mark}{path} ") },
+                canvas.theme.on(Paint::Ink, ground),
+            )
+        }
+        None => return,
+    };
+    let text = clip(&text, at.width.into());
+    let x = middle.saturating_sub(u16::try_from(columns(&text)).unwrap_or(0) / 2);
+    canvas.put(x, at.y + at.height / 2, &text, style.add_modifier(Modifier::BOLD));
+}
+
+/// A brick: its server, its path, what names belong to it, and its files.
+fn brick(
+    canvas: &mut Canvas<'_>,
+    scene: &Scene<'_>,
+    volume: &Volume,
+    i: usize,
+    at: Rect,
+    files: &[File],
+) {
+    let (theme, brick, set) = (canvas.theme, &volume.bricks[i], colour(volume, i));
+    let down = volume.status == Status::Started && !scene.world.is_up(&brick.name());
+    let (role, mark) = match process(scene, brick).map(|p| &p.state) {
+        Some(State::Paused) => ("volume-brick-paused", scene.of(Paint::Bad)),
+        _ if down => ("volume-brick-down", scene.of(Paint::Bad)),
+        _ => ("volume-brick", theme.on(Paint::Soft(set), Paint::Dark(set))),
+    };
+    let style =
+        if down { theme.of(Paint::Dim) } else { theme.on(Paint::Soft(set), Paint::Dark(set)) };
+    if down {
+        // Its name stands in the outline.
+        node_box::ghost(canvas, at);
+        canvas.settle();
+        canvas.fill(
+            Rect { x: at.x + 1, width: at.width.saturating_sub(2), height: 1, ..at },
+            theme.on(Paint::Dim, canvas.ground),
+        );
+    } else {
+        node_box::body(canvas, at, (style, style));
+    }
+    let (x, room) = (at.x + 1, at.width.saturating_sub(2));
+    let end = canvas.fit(x, at.y, room, &brick.host, theme.of(Paint::Bright)) + 1;
+    let role = scene.tr(role);
+    if down || columns(&role) <= usize::from((x + room).saturating_sub(end)) {
+        canvas.fit(end, at.y, (x + room).saturating_sub(end), &role, mark);
+    }
+    // The last row of a hall knows a server by its number.
+    let number: String = brick.host.chars().filter(char::is_ascii_digit).collect();
+    let large = is_far(canvas, scene) && at.height > 7 && room > 26 && number.len() == 1;
+    let (x, room) = if large { (x + 9, room - 9) } else { (x, room) };
+    if large {
+        large_node::name(
+            canvas,
+            (at.x + 2, at.y + 2),
+            &number,
+            if down { theme.of(Paint::Way) } else { style },
+        );
+    }
+    let mut first = at.y + 1;
+    let mut heads = vec![tail(&brick.path, room.into())];
+    heads.extend(hashes(scene, volume, i));
+    heads.truncate(usize::from(at.bottom().saturating_sub(first + 2)));
+    for (text, y) in heads.iter().zip(first..) {
+        canvas.fit(x, y, room, text, style);
+    }
+    first += u16::try_from(heads.len()).unwrap_or(0);
+    let below = Rect { x, y: first, width: room, height: at.bottom().saturating_sub(first) };
+    contents(
+        canvas,
+        scene,
+        below,
+        i,
+        files.iter().filter(|file| is_of_set(volume, i, file)).collect(),
+    );
+}
+
+/// Whether a file lies in the set of a brick.
+fn is_of_set(volume: &Volume, brick: usize, (_, cells): &File) -> bool {
+    let set = cells.chunks(volume.replica.max(1)).nth(brick / volume.replica.max(1));
+    set.is_some_and(|cells| cells.iter().any(|cell| *cell != Cell::Empty))
+}
+
+/// What a brick has of these files, a row each.
+fn contents(
+    canvas: &mut Canvas<'_>,
+    scene: &Scene<'_>,
+    at: Rect,
+    brick: usize,
+    mut files: Vec<&File>,
+) {
+    let (rows, room) = (usize::from(at.height), usize::from(at.width));
+    let more = surplus(files.len(), rows);
+    files.truncate(files.len() - more);
+    files.sort_by(|a, b| a.0.cmp(&b.0));
+    if more > 0 && rows > 0 {
+        let more = scene.texts.with("more-names", &[("n", more.into())]);
+        canvas.fit(at.x, at.bottom() - 1, at.width, &more, scene.of(Paint::Text));
+    }
+    // With air between them; in a hall the bars are higher where there is room.
+    let step = match rows.saturating_sub(1) / files.len().max(1) {
+        0 | 1 => 1,
+        4.. if is_far(canvas, scene) => 4,
+        _ => 2,
+    };
+    let height = if step == 4 { 3 } else { 1 };
+    for ((path, cells), y) in
+        files.into_iter().zip((at.y + u16::from(step > 1)..at.bottom()).step_by(step))
+    {
+        let (text, style) = (cells[brick].text(), cells[brick].style(canvas.theme));
+        // A name says more than a size.
+        let fits = columns(path) + columns(text) + 3 <= room;
+        let word = if fits { text } else { text.split(' ').next().unwrap_or_default() };
+        let name = left(&format!(" {path}"), room.saturating_sub(columns(word) + 2));
+        if cells[brick] != Cell::Empty {
+            canvas.fill(Rect { y, height, ..at }, style);
+            canvas.put(at.x, y + height / 2, &format!("{name} {word} "), style);
+        }
+    }
+}
+
+/// Which hashes of names belong to a brick, where names are spread over several.
+fn hashes(scene: &Scene<'_>, volume: &Volume, brick: usize) -> Option<String> {
+    let files = scene
+        .world
+        .volume
+        .files
+        .get(&volume.bricks[brick].name())
+        .filter(|_| volume.set_count() > 1)?;
+    files.range.map(|(first, last)| format!("{first:08x}-{last:08x}"))
+}
+
+/// A replica set's colour.
+fn colour(volume: &Volume, brick: usize) -> Term {
+    (brick / volume.replica.max(1) + 1) as Term
+}
+
+/// A path, and what each brick has of it.
+type File = (String, Vec<Cell>);
+
+/// The files: first those of which something is wrong with a copy, then those that were written last.
+fn files(scene: &Scene<'_>, volume: &Volume) -> Vec<File> {
+    let mut files = scene.world.volume.copies(volume);
+    let is_well = |copy: &Copy| matches!(copy, Copy::Good(_) | Copy::None);
+    files.sort_by_key(|file| (file.copies.iter().all(is_well), Reverse(file.written)));
+    let file = |file: Copies<'_>| {
+        let cells =
+            file.copies.iter().enumerate().map(|(i, copy)| cell(scene, volume, i, *copy, &file));
+        (
+            file.path.trim_start_matches('/').to_owned() + if file.folder { "/" } else { "" },
+            cells.collect(),
+        )
+    };
+    files.into_iter().map(file).collect()
+}
+
+/// What a brick has of a file.
+fn cell(scene: &Scene<'_>, volume: &Volume, brick: usize, copy: Copy, file: &Copies<'_>) -> Cell {
+    let colour = colour(volume, brick);
+    let size = |bytes| if file.folder { String::new() } else { size(bytes) };
+    let text = || {
+        let files = &scene.world.volume.files.get(&volume.bricks[brick].name())?.list;
+        files
+            .iter()
+            .find(|other| other.path == file.path && !other.text.is_empty())
+            .map(|file| file.text.clone())
+    };
+    match copy {
+        Copy::None => Cell::Empty,
+        Copy::Good(bytes) if scene.world.is_up(&volume.bricks[brick].name()) => {
+            Cell::Lit(colour, format!("✓ {}", size(bytes)).trim_end().into())
+        }
+        Copy::Good(bytes) => Cell::Dark(colour, size(bytes)),
+        Copy::Old => Cell::Dark(colour + 1, scene.tr("copy-old")),
+        Copy::Split => {
+            Cell::Lit(colour + brick as Term, text().unwrap_or_else(|| scene.tr("copy-split")))
+        }
+        Copy::Missing => Cell::No(scene.tr("copy-missing")),
+        Copy::Link => Cell::Dark(colour, scene.tr("copy-link")),
+        Copy::Unknown(_) => Cell::No(scene.tr("copy-unknown")),
+    }
+}
+
+/// Of the set that has lost most, whether the bricks that run are enough, and how many they are.
+fn weakest(scene: &Scene<'_>, volume: &Volume) -> (bool, usize) {
+    let up = |set: &[Brick]| {
+        (0..set.len()).filter(|i| scene.world.is_up(&set[*i].name())).collect::<Kids>()
+    };
+    let sets = volume.sets().map(up).enumerate();
+    sets.map(|(set, up)| (Shape::of(volume, set).suffices(up), up.count()))
+        .min()
+        .unwrap_or_default()
+}
+
+/// That too few bricks run of the volume on whose mount a line was typed, or that it names, if so.
+pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
+    let What::Typed { line, folder, .. } = &event.what else { return None };
+    let (_, name) = scene
+        .world
+        .volume
+        .mounts
+        .iter()
+        .find(|(at, _)| [line, folder].iter().any(|is| is.contains(at)))?;
+    let volume = scene.world.volume.volumes.get(name).filter(|volume| !weakest(scene, volume).0)?;
+    let Sentences { head, rest, .. } = sentences(scene, volume);
+    Some(head.clone() + &" ".repeat(gap(&head).into()) + &rest)
+}
+
+/// What goes on with a volume, and what its bricks missed.
+fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
+    let (texts, files) = (&scene.texts, scene.world.volume.copies(volume));
+    let hosts = |is: &dyn Fn(usize) -> bool| {
+        let hosts = volume
+            .bricks
+            .iter()
+            .enumerate()
+            .filter(|(i, _)| is(*i))
+            .map(|(_, brick)| brick.host.as_str());
+        texts.list(&hosts.collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>())
+    };
+    let is_up = |brick: &Brick| scene.world.is_up(&brick.name());
+    let is_down = |i: usize| !is_up(&volume.bricks[i]);
+    let down = (0..volume.bricks.len()).filter(|i| is_down(*i)).count();
+    let (suffices, up) = weakest(scene, volume);
+    let behind = files.iter().filter(|file| file.is_behind()).count();
+    let split = files.iter().find(|file| file.copies.contains(&Copy::Split));
+    let is_unknown = |copy: &Copy| matches!(copy, Copy::Unknown(_));
+    let unknown = files.iter().find(|file| file.copies.iter().any(is_unknown));
+    let blanks: [(&str, FluentValue<'_>); 9] = [
+        ("volume", volume.name.as_str().into()),
+        ("bricks", down.into()),
+        ("down", hosts(&is_down).into()),
+        ("up", up.into()),
+        ("all", volume.replica.into()),
+        ("files", behind.into()),
+        ("whom", hosts(&|i| files.iter().any(|file| file.copies[i].is_behind())).into()),
+        ("path", split.or(unknown).map_or("", |file| file.path).trim_start_matches('/').into()),
+        ("divided", hosts(&|i| split.is_some_and(|file| file.copies[i] == Copy::Split)).into()),
+    ];
+    let say = |id: &str| texts.with(id, &blanks);
+    let (head, rest) = match volume.status {
+        Status::Created => ("volume-created", "volume-created-rest"),
+        Status::Stopped => ("volume-stopped", "volume-stopped-rest"),
+        Status::Started if split.is_some() => ("volume-split", "volume-split-rest"),
+        Status::Started if down == 0 && behind > 0 => ("volume-heals", "volume-heals-rest"),
+        Status::Started if down == 0 && volume.is_replicated() => {
+            ("volume-whole", "volume-whole-rest")
+        }
+        Status::Started if down == 0 => ("volume-spread", "volume-spread-rest"),
+        Status::Started if !volume.is_replicated() => ("volume-down", "volume-lost"),
+        Status::Started if suffices => ("volume-down", "volume-goes-on"),
+        Status::Started => ("volume-down", "volume-lacks"),
+    };
+    // Each server moves what lies on its own bricks.
+    let tasks =
+        || scene.world.volume.tasks.get(&volume.name).into_iter().flat_map(|tasks| tasks.values());
+    let (moved, seen) = (
+        tasks().map(|task| task.files).sum::<u64>(),
+        tasks().map(|task| task.scanned).sum::<u64>(),
+    );
+    let why = match moved {
+        _ if split.is_some() => say("volume-split-why"),
+        _ if unknown.is_some() => say("volume-unknown"),
+        _ if behind > 0 && down > 0 => say("volume-behind"),
+        0 => String::new(),
+        _ => texts.with("volume-moved", &[("files", moved.into()), ("scanned", seen.into())]),
+    };
+    Sentences { head: say(head), rest: say(rest), why }
+}
