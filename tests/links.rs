@@ -97,10 +97,10 @@ fn a_brick_is_on_a_disk_of_its_own() {
     let text = in_a_world(
         "for s in 2 3; do gluster peer probe server$s > /dev/null; done; \
          on() { gluster volume create v replica 3 server1:$1 server2:$1 server3:$1 force 2>&1; }; \
-         on /b; on /srv/b; gluster volume start v; mount -t glusterfs localhost:/v /mnt && echo hi > /mnt/a; lab on server2 cat /srv/b/a",
+         on /tmp/b; on /srv/b; gluster volume start v; mount -t glusterfs localhost:/v /mnt && echo hi > /mnt/a; lab on server2 cat /srv/b/a",
     );
     assert!(
-        text.lines().next().is_some_and(|refused| refused.contains("server2:/b: the servers")),
+        text.lines().next().is_some_and(|refused| refused.contains("server2:/tmp/b")),
         "{text}"
     );
     assert!(text.ends_with("\nhi\n"), "{text}");

@@ -217,7 +217,7 @@ fn two_worlds_do_not_meet() {
             );
         }
         let gone = home.terrarium(["enter", "--world", "first", "--", "true"]).output().unwrap();
-        assert!(err(&gone).contains("does not run"), "{}", err(&gone));
+        assert!(err(&gone).contains("is not running"), "{}", err(&gone));
     }
 }
 
@@ -271,7 +271,7 @@ fn wall_of(who: Who) {
         "umount -l /etc",
         "umount -l /dev/null",
         "touch /usr/breach",
-        "touch /home/breach",
+        "touch /sys/breach",
         "touch /proc/1/root/usr/breach",
         "mknod /tmp/disk b 8 0",
         "v=$(cat /proc/sys/vm/swappiness); echo $v > /proc/sys/vm/swappiness",
@@ -284,14 +284,16 @@ fn wall_of(who: Who) {
         &format!("kill -0 {pid}"),
         &format!("ls /proc/{pid}/root"),
     ];
-    for attempt in attempts {
-        let output = home.run(attempt);
-        assert!(
-            !output.status.success(),
-            "{who:?}: this went through: {attempt}\n{}",
-            out(&output)
-        );
+    for (server, attempt) in ["server1", "server2"].iter().flat_map(|it| attempts.map(|a| (it, a)))
+    {
+        let script = format!("echo started; {attempt}");
+        let mut command = home.terrarium(["run", "--", "lab", "on", server, "sh", "-c", &script]);
+        let output = command.output().unwrap();
+        assert!(out(&output).starts_with("started"), "{who:?}: {}", err(&output));
+        assert!(!output.status.success(), "{who:?}: this succeeded on {server}: {attempt}");
     }
+    assert!(home.run("touch /home/breach").status.success(), "{who:?}: /home is the world's own");
+    assert!(!std::path::Path::new("/home/breach").exists(), "{who:?}");
     let uncovered =
         home.run("umount /proc 2>/dev/null; umount /proc 2>/dev/null; ls /proc | grep -c '^[0-9]'");
     assert!(

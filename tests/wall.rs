@@ -495,7 +495,7 @@ fn no_folder_too_many() {
             .terrarium(["run", "--see", hidden.to_str().unwrap(), "--", "true"])
             .output()
             .unwrap();
-        assert!(err(&seen).contains("/.ssh with all keys"), "{who:?}: {}", err(&seen));
+        assert!(err(&seen).contains("/.ssh, including keys"), "{who:?}: {}", err(&seen));
     }
 }
 
@@ -525,7 +525,8 @@ fn no_program_lends_rights() {
         // Root's could lend capabilities: so nobody else may come where it leaves them.
         fs::set_permissions(home.path(), fs::Permissions::from_mode(0o711)).unwrap();
         fs::set_permissions(home.work(), fs::Permissions::from_mode(0o700)).unwrap();
-        assert_eq!(home.run("true").status.success(), who == Who::User, "{who:?}");
+        home.run("touch shared");
+        assert_eq!(home.work().join("shared").exists(), who == Who::User, "{who:?}");
     }
 }
 
@@ -650,7 +651,7 @@ fn what_is_kept_of_etc() {
             .unwrap();
         assert_eq!(out(&output), kept, "{}", err(&output));
         assert_eq!(
-            err(&output).matches("will be forgotten").count(),
+            err(&output).matches("will be lost").count(),
             if kept.is_empty() { 2 } else { 0 }
         );
         assert!(home.command("rm").arg("-rf").arg(home.state()).status().unwrap().success());

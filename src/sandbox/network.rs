@@ -24,8 +24,6 @@ const LOOPBACK: u32 = 1;
 const INTERFACE: &str = "eth0";
 /// The prefix length of the network that contains all machines.
 const PREFIX: u8 = 16;
-/// The network of `lxcbr0`.
-const CONTAINERS: Ipv4Addr = Ipv4Addr::new(10, 0, 3, 0);
 
 /// Brings up the loopback interface and makes the addresses of all machines local.
 ///
@@ -70,6 +68,8 @@ impl Namespace {
         for (setting, value) in [
             // Announce the address when eth0 comes up, because server1 has answered for it so far.
             ("conf/default/arp_notify", "1"),
+            // A server is the router of its containers.
+            ("ip_forward", "1"),
             // A new namespace inherits these from the host.
             ("conf/all/arp_ignore", "0"),
             ("conf/default/arp_ignore", "0"),
@@ -159,15 +159,18 @@ impl Network {
         }
     }
 
-    /// Routes the containers' network, whose bridge is on server1, through that server.
+    /// Routes the containers of each server N, 10.0.(2+N).0/24, through that server.
     ///
-    /// The kernel deletes this route when `eth0` goes down, so call this periodically.
+    /// The kernel deletes these routes when `eth0` goes down, so call this periodically.
     pub fn add_container_routes(&self) {
-        let gateway = machines::address(machines::HOME_MACHINE).map(Into::into);
-        let others = self.servers.iter().filter(|(name, _)| *name != machines::HOME_MACHINE);
-        for (_, namespace) in others {
-            // This fails while eth0 is down.
-            let _ = namespace.netlink.add_route((CONTAINERS.into(), 24), gateway, None);
+        for (name, namespace) in &self.servers {
+            let others = self.servers.keys().filter(|other| *other != name);
+            for gateway in others.filter_map(|other| machines::address(other)) {
+                let containers = Ipv4Addr::new(10, 0, 2 + gateway.octets()[3], 0);
+                let route = (containers.into(), 24);
+                // This fails while eth0 is down.
+                let _ = namespace.netlink.add_route(route, Some(gateway.into()), None);
+            }
         }
     }
 }

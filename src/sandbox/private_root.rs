@@ -37,6 +37,7 @@ use super::{
     Error, Result, While, allowed_folders, cgroup, id_map, machines, own_exe, shims, system_files,
 };
 use crate::i18n::Message;
+use crate::sys::{self, Of};
 
 /// The inputs for building a root file system.
 #[derive(Debug)]
@@ -84,7 +85,7 @@ const STORED: &[(&str, &str, u64)] = &[
 const HIDDEN: &[&str] =
     &["/etc/lxc", "/etc/glusterfs", "/var/home", "/var/roothome", "/var/mail", "/var/spool/mail"];
 /// Paths that all servers share, besides those that come from the host.
-const SHARED: &[&str] = &["/dev", "/proc", "/run/terrarium", "/tmp", "/var/lib/lxc"];
+const SHARED: &[&str] = &["/dev", "/proc", "/run/terrarium", "/tmp"];
 
 /// Everything that is taken from the host before its file system is left.
 #[derive(Default)]
@@ -112,8 +113,6 @@ impl Root<'_> {
         let mut parts = Parts::default();
         take_programs(&mut parts)?;
         self.take_others(&mut parts)?;
-        make_dirs(&self.place.disk().join(ROOT_FOLDER))?;
-        let root = self.take_stored(ROOT_FOLDER, TAME)?;
 
         let scratch = self.place.dir.join("root");
         tmpfs(&scratch, "mode=755")?;
@@ -124,11 +123,29 @@ impl Root<'_> {
         mount_proc(Path::new("proc"))?;
         let proc = Tree::take(Path::new("proc"), 0)?;
 
-        root.make_root(Path::new("new"))?;
+        self.take_root()?.make_root(Path::new("new"))?;
         assemble(&parts)?;
         // Mounted last, so that a planted link cannot lead the steps above through /proc/self/fd.
         proc.put_over(Path::new("/proc"))?;
         Ok(socket)
+    }
+
+    /// Returns the file system that becomes `/`.
+    ///
+    /// A temporary world uses a tmpfs, which is much faster to remove, provided that the tmpfs has
+    /// the extended attributes that bricks need (Linux 6.6 and later).
+    fn take_root(&self) -> Result<Tree> {
+        if self.place.is_passing() {
+            let (memory, key) = (Path::new(ROOT_FOLDER), "user.probe");
+            make_dir(memory, 0o755)?;
+            tmpfs(memory, "mode=755,size=25%")?;
+            let probe = sys::set_xattr(Of::Path(memory), key, b"", 0);
+            if probe.and_then(|()| sys::remove_xattr(Of::Path(memory), key)).is_ok() {
+                return Tree::take(memory, TAME);
+            }
+        }
+        make_dirs(&self.place.disk().join(ROOT_FOLDER))?;
+        self.take_stored(ROOT_FOLDER, TAME)
     }
 
     /// Takes a folder below the world's `disk` and makes the world's root its owner.

@@ -32,6 +32,7 @@ const OWN_FOLDERS: &[(&str, &str)] = &[
     ("srv", "/srv"),
     ("mnt", "/mnt"),
     ("home", "/root"),
+    ("lxc", "/var/lib/lxc"),
     ("glusterd", "/var/lib/glusterd"),
     ("log", "/var/log/glusterfs"),
 ];
