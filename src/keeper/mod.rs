@@ -1,22 +1,25 @@
-//! # The keeper: the world's owner
+//! # The keeper: the world's supervisor process
 //!
-//! Pid 1's only child. It owns the [`World`](crate::world::World), its journal, the processes that it started and the
-//! links between machines, and carries out [`Command`](crate::world::Command)s. Everybody else is a client over one
-//! Unix socket: roles report events and answer questions, the screen and `lab` ask for commands and watch. A screen that
-//! is suspended or crashes stops nothing and loses nothing.
+//! The keeper is the child of PID 1. It owns the [`World`] state, the journal, the processes that
+//! it starts and the links between machines, and it executes [`Command`](crate::world::Command)s.
+//! Everything else connects to it through one Unix socket: *roles* (nodes, bricks, mounts and so
+//! on) report events and answer requests, and *clients* (the screen and `lab`) send commands and
+//! watch events. If the screen is suspended or crashes, the world continues and no event is lost.
 //!
-//! One thread, many small tasks that share one [`Keeper`]; nothing is borrowed across an `await`.
+//! The keeper runs many small tasks on one thread. They share one [`Keeper`], and no `RefCell`
+//! borrow is held across an `await`.
 //!
-//! * [`event_log`]: an event's way: sequence number, fold, journal, watchers.
-//! * [`connections`]: the socket; what roles and clients say.
-//! * [`processes`]: starting, stopping and watching over processes; their standard error.
-//! * [`link_switch`]: the links between machines: cut, held, delayed, lossy. A link needs it only while it has a rule or time is
-//!   slow; [`role_settings`] tells the roles when.
-//! * [`commands`]: what each command does.
-//! * [`disks`]: reading what lies on the disks.
-//! * [`reopen`]: going on with a world that was closed.
+//! * `event_log`: numbers each event, applies it, writes it to the journal and sends it to
+//!   watchers.
+//! * `connections`: the socket and its messages.
+//! * `processes`: starts, stops and monitors processes.
+//! * `servers`: boots and shuts down the storage servers.
+//! * `link_switch`: cuts, holds, delays or drops messages. `role_settings` decides when to use it.
+//! * `commands`: executes commands.
+//! * `disks`: scans bricks, unions and containers for changes.
+//! * `reopen`: restores a saved world.
 //!
-//! Left out: restarting what dies. A world in which things stay dead until somebody starts them is the point.
+//! The keeper deliberately does not restart processes that die. Students do that themselves.
 
 mod commands;
 mod connections;
@@ -43,29 +46,32 @@ use nix::fcntl::{FcntlArg, FdFlag, fcntl};
 
 use crate::world::{What, World, journal};
 
-/// The keeper's own folder, as it is seen inside.
+/// The keeper's folder, as seen inside the world.
 pub const WORLD_DIR: &str = "/run/terrarium/world";
 
-/// The keeper's shared state; see the module's head.
+/// The state that the keeper's tasks share.
 pub struct Keeper {
-    /// Where the keeper's files are: [`WORLD_DIR`], or a folder of the host where there is no sandbox.
+    /// The keeper's folder: [`WORLD_DIR`], or a host folder if there is no sandbox.
     dir: PathBuf,
     record: RefCell<event_log::Record>,
-    /// Told after each event, when the world is another.
+    /// Notified after each event.
     changed: tokio::sync::Notify,
-    /// Told after each event that may come of something on a disk, or bring it about.
+    /// Notified after each event that may be related to a change on disk.
     touched: tokio::sync::Notify,
     slow: disks::Slow,
     roles: RefCell<connections::Roles>,
     processes: RefCell<processes::Processes>,
+    servers: RefCell<servers::Servers>,
     switch: link_switch::Switch,
 }
 
-/// A failure in words, for the one who asked.
+/// An error message for the client that sent the command.
 type Refusal = String;
 
-/// The body of the hidden verb `keeper NAME SEED READY SOCKET [DIR]`: keeps the world until it is killed; with a folder, on
-/// the host itself, where there is no sandbox. READY and SOCKET are descriptors. Gives the exit code.
+/// Runs the hidden subcommand `keeper NAME SEED READY SOCKET [DIR]` until it is told to exit, and
+/// returns its exit code.
+///
+/// READY and SOCKET are descriptors. DIR is given if the world runs on the host without a sandbox.
 pub fn main(args: &[OsString]) -> u8 {
     let words: Vec<&str> = args.iter().filter_map(|arg| arg.to_str()).collect();
     let (name, seed, ready, socket, dir) = match words[..] {
@@ -74,7 +80,7 @@ pub fn main(args: &[OsString]) -> u8 {
         _ => return 2,
     };
     let (Ok(seed), Some(ready), Some(socket)) =
-        (seed.parse(), handed_down(ready), handed_down(socket))
+        (seed.parse(), inherited_fd(ready), inherited_fd(socket))
     else {
         return 2;
     };
@@ -86,10 +92,11 @@ pub fn main(args: &[OsString]) -> u8 {
     let local = tokio::task::LocalSet::new();
     let sandboxed = dir.is_none();
     let open = async {
-        if sandboxed {
-            crate::sandbox::network::bring_up().await.map_err(|e| e.to_string())?;
-        }
-        Keeper::open(dir.unwrap_or_else(|| WORLD_DIR.into()), socket, name, seed).await
+        let servers = match sandboxed {
+            true => servers::Servers::with_network().await.map_err(|e| e.to_string())?,
+            false => servers::Servers::default(),
+        };
+        Keeper::open(dir.unwrap_or_else(|| WORLD_DIR.into()), socket, name, seed, servers).await
     };
     let kept = local.block_on(&runtime, async {
         let opened = open.await;
@@ -97,9 +104,10 @@ pub fn main(args: &[OsString]) -> u8 {
         drop(ready);
         let keeper = opened?;
         tokio::task::spawn_local(Rc::clone(&keeper).watch_disks());
+        tokio::task::spawn_local(Rc::clone(&keeper).maintain_routes());
         keeper.serve().await
     });
-    // Whoever reads a disk that does not answer is not waited for.
+    // Do not wait for a scan that is blocked on an unresponsive mount.
     runtime.shutdown_background();
     if let Err(reason) = kept {
         eprintln!("keeper: {reason}");
@@ -107,20 +115,21 @@ pub fn main(args: &[OsString]) -> u8 {
     5
 }
 
-/// A descriptor that was handed down to this process, and goes no further.
-fn handed_down(number: &str) -> Option<OwnedFd> {
-    // SAFETY: whoever started us made it for us alone.
+/// Takes ownership of an inherited descriptor and marks it close-on-exec.
+fn inherited_fd(number: &str) -> Option<OwnedFd> {
+    // SAFETY: our parent created this descriptor only for us.
     let fd = unsafe { OwnedFd::from_raw_fd(number.parse::<RawFd>().ok()?) };
     fcntl(&fd, FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC)).ok().map(|_| fd)
 }
 
 impl Keeper {
-    /// Reads the journal of an earlier run if there is one, and listens.
+    /// Replays the journal of an earlier run, if there is one, and starts listening.
     async fn open(
         dir: PathBuf,
         socket: OwnedFd,
         name: &str,
         seed: u64,
+        servers: servers::Servers,
     ) -> Result<Rc<Self>, Refusal> {
         let journal = dir.join("journal");
         let read = || journal::replay(&journal, |_, _| ()).map_err(|e| e.to_string());
@@ -138,6 +147,7 @@ impl Keeper {
             slow: disks::Slow::default(),
             roles: RefCell::default(),
             processes: RefCell::default(),
+            servers: RefCell::new(servers),
             switch,
         });
         keeper.listen(socket).map_err(|e| format!("listening on the keeper's socket: {e}"))?;
@@ -150,7 +160,7 @@ impl Keeper {
         Ok(keeper)
     }
 
-    /// Keeps the world until the process is told to end.
+    /// Runs until SIGTERM arrives, then flushes the journal.
     async fn serve(&self) -> Result<(), Refusal> {
         use tokio::signal::unix::{SignalKind, signal};
         let mut term = signal(SignalKind::terminate()).map_err(|e| e.to_string())?;

@@ -1,7 +1,8 @@
-//! What lies on the disks: the files on bricks, the names of unions, mounts, containers.
+//! Reads what is really on disk: the files on bricks, the entries of unions, mounts and containers.
 //!
-//! A role tells what it did; what is there is another thing. Somebody may have written past it, it may be dead, the world may have
-//! been opened anew. So the keeper reads the disks ([`Place::read`]) and reports what is otherwise than the picture says.
+//! A role's events can differ from the contents of its disk, for example after a direct write to a
+//! brick, a crash, or reopening the world. So the keeper scans the disks ([`Place::read`]) and
+//! reports any difference from the world's state.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ffi::OsStr;
@@ -18,92 +19,93 @@ use crate::union::{BranchInfo, reserved_names};
 use crate::volume::layout::Range;
 use crate::volume::xattr::{self, Pending};
 
-/// How many files of a brick are told at most, and how many names of a union.
+/// The most files of a brick, and the most entries of a union, that are reported.
 const FILES: usize = 300;
 const NAMES: usize = 100;
-/// A folder of a union that has no more names is told whole; of others below the top only the names of which a writable branch, or
-/// more than one, has something.
+/// A union directory with at most this many entries is reported in full, as is the top directory.
+/// In a larger one, only entries in a writable branch or in several branches are reported.
 const FEW: usize = 24;
-/// The longest contents that are told, in bytes.
+/// The maximum size in bytes of a file whose contents are reported.
 const LINE: u64 = 16;
-/// Where containers are.
+/// The folder that holds the containers.
 const CONTAINERS: &str = "/var/lib/lxc";
 
-/// What is in one place.
+/// The result of scanning one place.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DiskContents {
-    /// On a brick, whether it runs or not.
+    /// The files on a brick, whether or not its process is running.
     Brick { brick: Name, files: Files },
-    /// In a union: its names, and who has something of them.
+    /// The entries of a union, with the branches that contain each.
     Union { at: String, names: Vec<UnionName> },
-    /// Where volumes are mounted: path and volume.
+    /// The mounted volumes, as mount point and volume name.
     Mounts { volumes: Vec<(String, String)> },
     /// The containers that exist.
     Containers { names: Vec<Name> },
-    /// In a container's own writable branch: the branch, the bytes of its files, and how many names.
+    /// The usage of a container's writable branch: its path, bytes and number of entries.
     Own { container: Name, wrote: (String, u64, u64) },
 }
 
 /// The files on a brick.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Files {
-    /// By path, the brick's own folder (`/`) first.
+    /// Sorted by path, starting with the brick's root (`/`).
     pub list: Vec<File>,
-    /// Whether these are all.
+    /// False if the list was truncated.
     pub whole: bool,
-    /// The first and the last hash of the names that belong here, in the top folder.
+    /// The first and last hash that this brick is responsible for in the top directory.
     pub range: Option<(u32, u32)>,
 }
 
-/// A file as it lies on a brick.
+/// A file on a brick.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct File {
     pub path: String,
     pub size: u64,
-    /// When its contents changed last, in seconds; of a folder nothing.
+    /// The modification time in seconds, or 0 for a directory.
     pub written: i64,
     pub folder: bool,
-    /// Whether the volume knows it: who writes past the volume makes a file without an identity.
+    /// Whether it has a GFID. A file created directly on the brick has none.
     pub known: bool,
-    /// Whether it only says on which brick the file is.
+    /// Whether it is a DHT link file, which only points to another brick.
     pub link: bool,
-    /// Whom it accuses of having missed something: `gv0-client-2`.
+    /// The pending counters for the replicas that missed changes, such as `gv0-client-2`.
     pub blame: Vec<(String, Pending)>,
-    /// What stands in it, if it accuses somebody and is a short line: of two versions one wants to see both.
+    /// The contents, if the file is short and has pending counters. This lets the diagram show both
+    /// versions of a split-brain.
     #[serde(default)]
     pub text: String,
 }
 
-/// A name of a union, and which branches have something of it. Branches by index, topmost first.
+/// An entry of a union and the branches that contain it. Branches are indexes, topmost first.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnionName {
-    /// From the union's top: `/etc/hostname`.
+    /// The path from the union's root, such as `/etc/hostname`.
     pub path: String,
     pub folder: bool,
-    /// Those that give it: one, or the folders that are merged.
+    /// The branch that provides the entry, or all branches whose directories are merged.
     pub given: Vec<usize>,
-    /// Those that have it to no effect.
+    /// The branches whose copy is hidden.
     pub hidden: Vec<usize>,
-    /// Those that hold a whiteout of it.
+    /// The branches that contain a whiteout for it.
     pub whiteouts: Vec<usize>,
 }
 
-/// A branch, and where its files are.
+/// The path through which a branch can be read, and its description.
 type Branch = (PathBuf, BranchInfo);
 
-/// A place that is read.
+/// A place to scan.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Place {
     Brick(Name, PathBuf),
     Union(String, Vec<Branch>),
     Own(Name, String, PathBuf),
-    /// The root of the machine on which the person sits.
+    /// The root directory of server1, where the user's shell runs.
     Home(PathBuf),
 }
 
 impl World {
-    /// What there is to read; `root` is where the files of a machine or a process can be seen.
+    /// Returns the places to scan. `root` maps a machine or a process to its root directory.
     pub fn places(&self, root: impl Fn(&str) -> Option<PathBuf>) -> Vec<Place> {
         let below = |root: &Path, path: &str| root.join(path.trim_start_matches('/'));
         let bricks = self.volume.volumes.values().flat_map(|volume| &volume.bricks);
@@ -125,14 +127,14 @@ impl World {
         bricks.chain(unions).chain(own).chain([Place::Home("/".into())]).collect()
     }
 
-    /// The branches of which a container's root is made; none if it is a plain directory.
+    /// Returns the branches of a container's root, or none if the root is a plain directory.
     pub(super) fn branches_below(&self, room: &Room) -> &[BranchInfo] {
         self.union.mounts.get(&room.rootfs).map_or(&[], |mount| &mount.branches)
     }
 }
 
 impl Place {
-    /// What is there; what cannot be read is left out.
+    /// Scans the place, skipping anything that cannot be read.
     pub fn read(self) -> Vec<DiskContents> {
         match self {
             Self::Brick(brick, dir) => vec![DiskContents::Brick { brick, files: files(&dir) }],
@@ -155,7 +157,7 @@ impl Place {
     }
 }
 
-/// How many bytes and names lie below a folder.
+/// Returns the number of bytes and entries below a directory.
 fn amount(dir: &Path) -> (u64, u64) {
     fs::read_dir(dir).into_iter().flatten().flatten().fold((0, 0), |(bytes, names), entry| {
         let stat = entry.metadata().ok();
@@ -167,7 +169,7 @@ fn amount(dir: &Path) -> (u64, u64) {
     })
 }
 
-/// The volumes in a table of mounts. One that another mount covers has no name.
+/// Returns the volumes in a mount table. A volume covered by another mount gets an empty name.
 fn volumes(table: &str) -> Vec<(String, String)> {
     let mut volumes = BTreeMap::new();
     for line in table.lines() {
@@ -185,7 +187,7 @@ fn volumes(table: &str) -> Vec<(String, String)> {
     volumes.into_iter().collect()
 }
 
-/// The names in a folder, in order, and whether each is a folder.
+/// Returns the sorted entries of a directory, each with a flag that is true for a subdirectory.
 fn list(dir: &Path) -> Vec<(String, bool)> {
     let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     let is_folder = |entry: &fs::DirEntry| entry.file_type().is_ok_and(|kind| kind.is_dir());
@@ -196,7 +198,7 @@ fn list(dir: &Path) -> Vec<(String, bool)> {
     names
 }
 
-/// What lies on a brick, folder by folder, but for the volume's own bookkeeping.
+/// Returns the files on a brick, except GlusterFS's own `.glusterfs` directory.
 fn files(dir: &Path) -> Files {
     let mut found =
         Files { whole: true, range: None, list: file(dir, "/".into()).into_iter().collect() };
@@ -248,8 +250,8 @@ fn file(at: &Path, path: String) -> Option<File> {
     Some(File { path, size, written, folder, known, link, blame, text })
 }
 
-/// The names of a union of these branches: those at the top first, then those in its folders, and deeper where a writable branch has one,
-/// or several are merged.
+/// Returns the entries of a union, breadth first. Below the second level, it descends only into
+/// directories that are merged or are in a writable branch.
 fn names(branches: &[Branch]) -> Vec<UnionName> {
     let is_writable = |branch: &usize| branches[*branch].1.permission.starts_with("rw");
     let all: Vec<usize> = (0..branches.len()).collect();
@@ -274,10 +276,11 @@ fn names(branches: &[Branch]) -> Vec<UnionName> {
     found
 }
 
-/// The branches that have a name, and whether it is a folder there; and those that hold a whiteout of it.
+/// The branches that contain a name, each with a flag for a directory, and the branches that
+/// contain a whiteout for it.
 type Holders = (Vec<(usize, bool)>, Vec<usize>);
 
-/// What these branches have in a folder, by AUFS's rules.
+/// Merges one directory of the branches `here` according to the rules of AUFS.
 fn names_in(branches: &[Branch], dir: &str, here: &[usize]) -> Vec<UnionName> {
     let hides = |branch: &usize| {
         ["rw", "+wh"].iter().any(|word| branches[*branch].1.permission.contains(word))
@@ -297,13 +300,14 @@ fn names_in(branches: &[Branch], dir: &str, here: &[usize]) -> Vec<UnionName> {
     }
     let name = |(name, (copies, whiteouts)): (String, Holders)| {
         let path = format!("{dir}/{name}");
-        let wall = whiteouts.first().copied().unwrap_or(usize::MAX);
+        let first_whiteout = whiteouts.first().copied().unwrap_or(usize::MAX);
         let folder = copies.first().is_some_and(|(_, folder)| *folder);
         let ends = |last: &usize| {
             !folder || (hides(last) && inside(*last, &path).join(reserved_names::OPAQUE).exists())
         };
         let mut given: Vec<usize> = Vec::new();
-        for (branch, _) in copies.iter().filter(|copy| copy.0 <= wall && copy.1 == folder) {
+        for (branch, _) in copies.iter().filter(|copy| copy.0 <= first_whiteout && copy.1 == folder)
+        {
             if given.last().is_some_and(ends) {
                 break;
             }
@@ -320,7 +324,7 @@ fn names_in(branches: &[Branch], dir: &str, here: &[usize]) -> Vec<UnionName> {
 mod tests {
     use super::*;
 
-    /// A folder with these files; a name that ends in `/` is a folder.
+    /// Creates a temporary folder with these files. A name that ends in `/` is a directory.
     fn folder(names: &[&str]) -> tempfile::TempDir {
         let dir = tempfile::tempdir().unwrap();
         for name in names {
@@ -334,9 +338,9 @@ mod tests {
         dir
     }
 
-    /// One looks through the layers as AUFS does, whoever put the names there.
+    /// The scan applies the AUFS rules itself, so it also sees files written directly to a branch.
     #[test]
-    fn layers_are_seen_by_the_rules_of_aufs() {
+    fn branches_are_merged_by_the_rules_of_aufs() {
         let top = folder(&[
             "new",
             "both",
@@ -383,9 +387,9 @@ mod tests {
         );
     }
 
-    /// What somebody puts on a brick past the volume is seen, and that the volume does not know it.
+    /// A file written directly to a brick is reported, and is marked as having no GFID.
     #[test]
-    fn a_brick_is_seen_as_it_is() {
+    fn files_written_directly_to_a_brick_are_reported() {
         let brick = folder(&["a", "d/b", ".glusterfs/indices/xattrop/x"]);
         let (key, a) = ("user.afr.gv0-client-1", brick.path().join("a"));
         let blame = Pending { data: 2, ..Pending::default() };
@@ -398,7 +402,7 @@ mod tests {
         assert_eq!([1, 3].map(|i| &*files.list[i].text), ["four", ""]);
     }
 
-    /// Where a volume is mounted stands in the kernel's table, whether its client lives or not.
+    /// Mounts come from the kernel's table, so they are found even if their client has died.
     #[test]
     fn volumes_are_found_among_the_mounts() {
         let table = "server1:/gv0 /mnt/gv0 fuse.glusterfs rw 0 0\nnone /mnt/u fuse.aufs rw 0 0\n";
