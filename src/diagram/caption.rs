@@ -9,6 +9,7 @@ use super::headline::{self, Sentences};
 use super::scene::Scene;
 use super::theme::Paint;
 use super::width::{clip, columns, gap};
+use super::wrap::wrap;
 use crate::world::What;
 
 /// In presentation mode, the number of rows below the headline that are reserved for a question.
@@ -93,8 +94,14 @@ pub fn speak(
     let mut asked = scene.guidance.audience_lines.clone();
     // Both sentences of what goes on stand together.
     let at = if asks || why.is_empty() || asked.len() != 1 { asked.len() } else { 0 };
-    asked.insert(at, scene.span(dim, clip(&why, room.into())).into());
-    let rows = if in_hall { ASKED } else { reason.into() };
+    // A padded pane has room for a second row of the reason.
+    let mut why_rows = wrap(&scene.span(dim, why.clone()).into(), room.into());
+    if !airy || why_rows.len() > 2 {
+        why_rows = vec![scene.span(dim, clip(&why, room.into())).into()];
+    }
+    let extra = u16::from(why_rows.len() > 1);
+    asked.splice(at..at, why_rows);
+    let rows = if in_hall { ASKED } else { u16::from(reason) + extra };
     let (first, seen) = if asks { (y, rows + 1) } else { (y + 1, rows) };
     asked.iter().take(seen.into()).zip(first..).for_each(|(line, y)| canvas.line(x, y, line));
     let used = above + 1 + rows + below;

@@ -7,7 +7,7 @@ use ratatui::style::{Modifier, Style};
 
 use super::canvas::Canvas;
 use super::theme::{Paint, Theme};
-use super::width::{clip, columns, head, left};
+use super::width::{columns, head, left};
 use crate::i18n::Texts;
 use crate::raft::{EntryView, Index, Term};
 use crate::world::World;
@@ -17,8 +17,6 @@ use crate::world::raft::Node;
 const COMMAND: u16 = 12;
 /// How many entries a plate may have room for.
 const NEWEST: Index = 5;
-/// The longest value on a plate, in columns.
-const VALUE: usize = 5;
 
 /// One row: an entry, and for each node that has it whether it knows that it is committed, or whether it is lost.
 struct Row<'a> {
@@ -38,12 +36,7 @@ pub struct Cell {
 /// The newest entries of all logs, as `node` has them: what it lacks is a gap.
 pub fn newest(world: &World, name: &str, node: &Node) -> Vec<Cell> {
     let raft = &world.raft;
-    let text = |entry: &EntryView| {
-        // A new leader's empty entry takes no room.
-        let value = entry.text.splitn(3, ' ').last().unwrap_or_default().trim_matches('"');
-        let value = if entry.text == "no-op" { "⋅" } else { value };
-        clip(value, VALUE) + "✓"
-    };
+    let text = |entry: &EntryView| format!("{}✓", entry.term);
     let last = last(world);
     let place = |index| {
         let width =

@@ -86,7 +86,7 @@ pub fn rows(area: Rect) -> usize {
 }
 
 /// Draws heads and rows, with air beside them where there is room.
-pub fn draw(canvas: &mut Canvas<'_>, area: Rect, heads: &[Head], rows: &[Vec<Cell>]) {
+pub fn draw(canvas: &mut Canvas<'_>, area: Rect, heads: &[Head], rows: &[Vec<Cell>]) -> u16 {
     let theme = canvas.theme;
     let area = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
     let (widths, air) = widths(heads, rows, area.width.into(), above(area) > 1);
@@ -107,6 +107,7 @@ pub fn draw(canvas: &mut Canvas<'_>, area: Rect, heads: &[Head], rows: &[Vec<Cel
         }
         x += wide + air;
     }
+    (area.y + above(area)).saturating_add(u16::try_from(rows.len()).unwrap_or(u16::MAX))
 }
 
 fn head(canvas: &mut Canvas<'_>, area: Rect, air: u16, head: &Head) {

@@ -106,7 +106,12 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
         }
         Role::Candidate => {
             let votes = Part::Places(texts.get("plate-votes"), node.votes.clone(), majority(world));
-            face("CANDIDATE", Some(Light::Top), [votes, timer(scene, node)])
+            // A candidate with a stale log loses because of that log, so the log matters more than the timer.
+            let position = |node: &Node| (node.last_term(), node.last());
+            let is_stale = world.raft.nodes.values().any(|other| position(other) > position(node));
+            let parts =
+                if with_log && is_stale { [entries(), votes] } else { [votes, timer(scene, node)] };
+            face("CANDIDATE", Some(Light::Top), parts)
         }
         Role::Follower => {
             let first = match (&node.leader, &node.voted_for) {

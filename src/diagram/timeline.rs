@@ -40,23 +40,32 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
         now = format!(" {} {now}", scene.tr("clock-frozen"));
     }
     let room = usize::from(area.width).saturating_sub(columns(&now));
-    let mut spans = spans(world, &scene.texts);
+    let is_storage =
+        world.raft.eras.is_empty() || scene.placement.is_about_storage && !world.storage.is_empty();
+    let spans_of = if is_storage { storage_spans } else { raft_spans };
+    let mut spans = spans_of(world, &scene.texts);
     // Before the nodes began anew others led: that time is told as it was then.
     let anew = |now| spans.first().is_none_or(|first| first.time.start > now);
     let then = scene.moment.filter(|moment| scene.past && anew(moment.now));
     let then =
-        then.map(|moment| self::spans(&moment.world, &scene.texts)).filter(|then| !then.is_empty());
+        then.map(|moment| spans_of(&moment.world, &scene.texts)).filter(|then| !then.is_empty());
     spans = then.unwrap_or(spans);
     let y = area.bottom().saturating_sub(1);
-    let mut x = area.x;
-    for (span, width) in
-        spans.iter().rev().zip(widths(&spans, room)).collect::<Vec<_>>().into_iter().rev()
-    {
+    let title =
+        if is_storage && !spans.is_empty() { scene.tr("timeline-title") } else { String::new() };
+    let (heading, widths) = fit(&spans, room, &title, &scene.texts);
+    let mut x = canvas.put(area.x, y, &heading, scene.of(Paint::Dim));
+    let mut separator = None;
+    for (span, width) in spans.iter().rev().zip(widths).collect::<Vec<_>>().into_iter().rev() {
         let style = match span.term {
             Some(term) => theme.on(Paint::Soft(term), Paint::Mid(term)),
             None => theme.on(Paint::Text, Paint::Raised),
         };
-        let text = span.texts.iter().find(|t| columns(t) + 2 <= width).map_or("", String::as_str);
+        if let Some(gap) = separator {
+            canvas.put(gap, y, "▸", scene.of(Paint::Dim));
+        }
+        let text = span.texts.iter().find(|text| columns(text) + 2 <= width);
+        let text = text.or(span.texts.last()).map_or("", String::as_str);
         let end = canvas.put(x, y, &left(&format!(" {text}"), width.saturating_sub(1)), style);
         if area.height > 1 {
             dots(canvas, scene, span, x..end);
@@ -75,7 +84,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
         if !theme.grounds() {
             canvas.put(end, y, "╎", theme.of(Paint::Way));
         }
-        x = end + 1;
+        (x, separator) = (end + 1, is_storage.then_some(end));
     }
     canvas.settle();
     let at = area.right().saturating_sub(u16::try_from(columns(&now)).unwrap_or(0));
@@ -109,12 +118,20 @@ fn dots(canvas: &mut Canvas<'_>, scene: &Scene<'_>, span: &Span, cells: Range<u1
     }
 }
 
-/// The eras and the times between them, ascending.
-fn spans(world: &World, texts: &Texts) -> Vec<Span> {
-    let (eras, now) = (&world.raft.eras, world.at);
-    let ends = world.storage.iter().skip(1).map(|next| next.from).chain([now]);
-    let mut spans: Vec<Span> =
-        world.storage.iter().zip(ends).map(|(era, end)| storage(world, era, end, texts)).collect();
+/// Returns the periods of the storage, the oldest first. Each label starts with its time.
+fn storage_spans(world: &World, texts: &Texts) -> Vec<Span> {
+    let ends = world.storage.iter().skip(1).map(|next| next.from).chain([world.at]);
+    let span = |(era, end): (&StorageEra, u64)| {
+        let (mut span, time) = (storage(world, era, end, texts), clock(world, era.from));
+        span.texts.iter_mut().for_each(|text| text.insert_str(0, time.trim_start()));
+        span
+    };
+    world.storage.iter().zip(ends).map(span).collect()
+}
+
+/// Returns the periods with and without a Raft leader, the oldest first.
+fn raft_spans(world: &World, texts: &Texts) -> Vec<Span> {
+    let (eras, now, mut spans) = (&world.raft.eras, world.at, Vec::new());
     for (i, era) in eras.iter().enumerate() {
         let next = eras.get(i + 1).map_or(now, |next| next.from).max(era.from);
         let until = era.until.unwrap_or(next).clamp(era.from, next);
@@ -138,7 +155,11 @@ fn spans(world: &World, texts: &Texts) -> Vec<Span> {
         if next > until.saturating_add(200_000) || (i + 1 == eras.len() && era.until.is_some()) {
             let (words, why) = (texts.get("era-nobody"), if era.fell { "✗" } else { "" });
             let nobody = format!("{why} {words}").trim_start().to_owned();
-            let all = vec![format!("{nobody}{still}"), nobody, why.to_owned()];
+            let all = vec![
+                format!("{nobody}{still}"),
+                nobody,
+                if era.fell { "✗" } else { "-" }.to_owned(),
+            ];
             spans.push(Span { texts: all, term: None, time: until..next });
         }
     }
@@ -180,12 +201,30 @@ fn storage(world: &World, era: &StorageEra, end: u64, texts: &Texts) -> Span {
     Span { texts: words, term, time: era.from..end.max(era.from) }
 }
 
+/// Returns the heading of the timeline and the widths of the spans that fit after it. The heading
+/// is `title`, followed by the number of older spans that do not fit.
+fn fit(spans: &[Span], room: usize, title: &str, texts: &Texts) -> (String, Vec<usize>) {
+    let heading = |hidden: usize| {
+        let earlier = (hidden > 0).then(|| texts.with("timeline-earlier", &[("n", hidden.into())]));
+        let words = Some(title.to_owned()).filter(|it| !it.is_empty()).into_iter().chain(earlier);
+        words.map(|word| format!(" {word} ")).collect::<String>()
+    };
+    let after = |heading: String| widths(spans, room.saturating_sub(columns(&heading)));
+    let mut widths = after(heading(0));
+    if widths.len() < spans.len() {
+        widths = after(heading(spans.len()));
+    }
+    (heading(spans.len() - widths.len()), widths)
+}
+
 /// The columns of each span with the gap behind it, the last one first. What does not fit any more has none.
 fn widths(spans: &[Span], room: usize) -> Vec<usize> {
     let mut left = room;
     let mut least = Vec::new();
     for (i, span) in spans.iter().rev().enumerate() {
-        let want = if i < 2 { span.texts.first().map_or(LEAST, |t| columns(t) + 3) } else { LEAST };
+        let shortest = span.texts.last().map_or(0, |text| columns(text) + 2).max(LEAST);
+        let longest = span.texts.first().map_or(LEAST, |text| columns(text) + 3);
+        let want = if i == 0 || i == 1 && longest <= left { longest } else { shortest };
         if want > left && i > 0 {
             break;
         }

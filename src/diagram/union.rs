@@ -6,14 +6,18 @@ use ratatui::layout::Rect;
 use super::canvas::Canvas;
 use super::caption::{last, say};
 use super::headline::Sentences;
-use super::name_table::{self, Cell, Head, surplus};
+use super::name_table::{self, Cell, Head};
 use super::scene::Scene;
+use super::theme::Paint;
 use crate::raft::Term;
 use crate::union::{BranchInfo, UnionEvent};
 use crate::world::disks::UnionName;
 use crate::world::storage_era::{Storage, StorageEra};
 use crate::world::union::Mount;
 use crate::world::{What, World};
+
+/// The maximum number of unchanged names that are listed rather than counted.
+const FEW: usize = 8;
 
 /// Draws the union in which something happened last.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
@@ -56,13 +60,10 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
             .chain(colours.iter().enumerate().map(|(i, colour)| cell(scene, *colour, name, i)))
             .collect()
     };
-    let (names, more) = names(scene, mount, name_table::rows(area));
-    let mut rows: Vec<Vec<Cell>> = names.into_iter().map(row).collect();
-    rows.extend((more > 0).then(|| {
-        let more = scene.texts.with("more-names", &[("n", more.into())]);
-        std::iter::once(Cell::Dim(more)).chain(mount.branches.iter().map(|_| Cell::Empty)).collect()
-    }));
-    name_table::draw(canvas, area, &heads, &rows);
+    let (names, summary) = names(scene, mount, name_table::rows(area));
+    let rows: Vec<Vec<Cell>> = names.into_iter().map(row).collect();
+    let below = name_table::draw(canvas, area, &heads, &rows);
+    canvas.fit(area.x + 3, below, area.width.saturating_sub(4), &summary, scene.of(Paint::Dim));
 }
 
 /// A layer's colour, which it keeps whatever else comes and goes: the lowest of the first union has the first. `now`: the branches of
@@ -104,25 +105,41 @@ fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cel
     }
 }
 
-/// The names for so many rows, and how many more there are: those of which the step speaks, then those that changed last, then those in
-/// which layers differ, then what lies on top.
-fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a UnionName>, usize) {
-    let goal = &scene.guidance.goal;
-    let is_meant = |name: &UnionName| {
-        goal.split('`').any(|word| word.trim_matches('/') == name.path.trim_matches('/'))
+/// Returns the names to list in `rows` rows, and a summary of the names that are left out.
+///
+/// The step's own names come first, then the most recently changed ones, then the others in which
+/// the branches differ. Unchanged names are listed only if there are at most [`FEW`] of them.
+fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a UnionName>, String) {
+    let is_in_goal = |name: &UnionName| {
+        let mut words = scene.guidance.goal.split('`');
+        words.any(|word| word.trim_matches('/') == name.path.trim_matches('/'))
     };
-    let changed: Vec<&str> =
+    let recent: Vec<&str> =
         scene.world.recent.iter().rev().filter_map(|event| changed(&event.what)).collect();
-    let rank = |name: &&UnionName| {
-        let last = changed.iter().position(|path| *path == name.path).unwrap_or(changed.len());
-        (!is_meant(name), last, name.given == [mount.branches.len().saturating_sub(1)])
+    let age = |name: &UnionName| recent.iter().position(|path| *path == name.path);
+    let is_writable =
+        |i: &usize| mount.branches.get(*i).is_some_and(|it| it.permission.starts_with("rw"));
+    let is_notable = |name: &&UnionName| {
+        let is_written = matches!(&name.given[..], [only] if is_writable(only));
+        let differs = !name.hidden.is_empty() || !name.whiteouts.is_empty();
+        is_written || differs || is_in_goal(name) || age(name).is_some()
     };
-    let mut names: Vec<&UnionName> = mount.names.iter().collect();
-    names.sort_by_key(rank);
-    // What is in a folder that is not shown is not counted, as `ls` does not.
-    let rest = names.split_off(names.len() - surplus(names.len(), rows));
-    names.sort_by_key(|name| &name.path);
-    (names, rest.iter().filter(|name| name.path.matches('/').count() == 1).count())
+    let (mut listed, mut unchanged): (Vec<_>, Vec<_>) = mount.names.iter().partition(is_notable);
+    listed.sort_by_key(|name| (!is_in_goal(name), age(name).unwrap_or(usize::MAX)));
+    if unchanged.len() <= FEW && listed.len() + unchanged.len() <= rows {
+        listed.append(&mut unchanged);
+    }
+    let has_summary = listed.len() > rows || !unchanged.is_empty();
+    let cut_off = listed.len().saturating_sub(rows.saturating_sub(has_summary.into()));
+    listed.truncate(listed.len() - cut_off);
+    listed.sort_by_key(|name| &name.path);
+    // The contents of unchanged directories are not read, so only top-level names can be counted.
+    let top_level = unchanged.iter().filter(|name| name.path.matches('/').count() == 1).count();
+    let counts = [("more-names", cut_off), ("union-unchanged", top_level)];
+    let counts = counts.into_iter().filter(|(_, n)| *n > 0);
+    let summary: Vec<String> =
+        counts.map(|(id, n)| scene.texts.with(id, &[("n", n.into())])).collect();
+    (listed, summary.join("   "))
 }
 
 /// The name that a happening changed.

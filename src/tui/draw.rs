@@ -34,11 +34,13 @@ pub fn put_line(buffer: &mut Buffer, area: Rect, y: u16, line: &Line<'_>) {
 pub fn put_lines(buffer: &mut Buffer, area: Rect, lines: &[Line<'_>]) {
     let mut place = area;
     for (line, y) in lines.iter().zip(area.top()..) {
+        if line.style.bg.is_some() && y < area.bottom() {
+            // A command's box includes the margin, because a row of the command may start there.
+            fill(buffer, Rect { x: 0, y, width: area.right(), height: 1 }, line.style);
+        }
         put_line(buffer, place, y, line);
-        let text = line.to_string();
-        let within_word =
-            text.trim_end().strip_suffix('\\').is_some_and(|text| !text.ends_with(' '));
-        place = if within_word { Rect { x: 0, width: area.right(), ..area } } else { area };
+        place =
+            if ends_within_word(line) { Rect { x: 0, width: area.right(), ..area } } else { area };
     }
 }
 
@@ -68,4 +70,9 @@ pub fn scrolled(
         let x = put(buffer, area, area.x, area.bottom() - 1, "PgDn", scene.of(Paint::Bright));
         put(buffer, area, x + 1, area.bottom() - 1, &more, scene.of(Paint::Dim));
     }
+}
+
+/// Returns whether `line` is a row of a command that is broken in the middle of a word.
+pub fn ends_within_word(line: &Line<'_>) -> bool {
+    line.to_string().trim_end().strip_suffix('\\').is_some_and(|text| !text.ends_with(' '))
 }

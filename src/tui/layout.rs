@@ -25,6 +25,10 @@ pub const SMALLEST: (u16, u16) = (60, 20);
 /// Columns of the guide, and of the pane beside the picture.
 const GUIDE: u16 = 46;
 const BESIDE: u16 = 43;
+/// The width beyond which the guide's lines are too long to read comfortably.
+const WIDEST_GUIDE: u16 = 86;
+/// The minimum width of a storage diagram: three bricks, or a union of four branches.
+const STORAGE: u16 = 52;
 
 /// Where everything stands. What has no place has no rows.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -58,6 +62,10 @@ pub fn too_small((width, height): (u16, u16)) -> bool {
     width < SMALLEST.0 || height < SMALLEST.1
 }
 
+fn is_large((width, height): (u16, u16)) -> bool {
+    width >= 150 && height >= 42
+}
+
 impl Ui {
     /// Where everything stands now.
     pub fn layout(&self, world: &World) -> Layout {
@@ -81,7 +89,7 @@ impl Ui {
                 hall(self.size, panes[0], if world.raft.nodes.is_empty() { 8 } else { 4 })
             }
             _ if self.is_narrow() => narrow(self, world, all, panes[0]),
-            _ => wide(self, all, &panes),
+            _ => wide(self, world, all, &panes),
         }
     }
 }
@@ -107,9 +115,19 @@ fn hall((width, height): (u16, u16), pane: PaneId, shell: u16) -> Layout {
     Layout { keys, body, panes: vec![(pane, picture)], eras, shell, ..Layout::default() }
 }
 
-fn wide(ui: &Ui, all: Layout, panes: &[PaneId]) -> Layout {
+/// Returns the width of the guide in the `upper` part of the screen. A guide that does not fit
+/// takes the columns that a storage diagram can spare. The Raft diagram needs all of its columns.
+fn guide_width(ui: &Ui, world: &World, main: PaneId, upper: Rect) -> u16 {
+    if !matches!(main, PaneId::Union | PaneId::Volume | PaneId::Container) {
+        return GUIDE;
+    }
+    let (visible, total) = guide::extent(&Scene::new(world, ui), Rect { width: GUIDE, ..upper });
+    if total > visible { (upper.width - STORAGE - 1).min(WIDEST_GUIDE) } else { GUIDE }
+}
+
+fn wide(ui: &Ui, world: &World, all: Layout, panes: &[PaneId]) -> Layout {
     let (width, height) = ui.size;
-    let large = width >= 150 && height >= 42 && panes.len() > 2;
+
     let shell = match height {
         ..=40 => 14 - (40 - height).div_ceil(3),
         _ => 14 + height.saturating_sub(45) / 3,
@@ -117,7 +135,8 @@ fn wide(ui: &Ui, all: Layout, panes: &[PaneId]) -> Layout {
     let eras = if width >= 160 && height >= 45 { 2 } else { 1 };
     let (upper, rest) = split(all.body, all.body.height - shell - eras);
     let (eras, lower) = split(rest, eras);
-    let (guide, picture) = beside(upper, GUIDE);
+    let (guide, picture) = beside(upper, guide_width(ui, world, panes[0], upper));
+    let large = is_large(ui.size) && panes.len() > 2 && guide.width == GUIDE;
     let (shell, corner) = beside(lower, 80 + (width - WIDE) / 2);
     let (picture, second) =
         if large { beside(picture, picture.width - BESIDE - 1) } else { (picture, corner) };

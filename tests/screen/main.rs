@@ -5,6 +5,7 @@ mod hall;
 mod keys;
 mod moments;
 mod past;
+mod readability;
 mod settings;
 mod storage;
 mod storm;

@@ -545,3 +545,10 @@ settings-unusable = warning: language and theme are not being loaded or saved: {
 # Hints after a failed shell command
 full-width-character = This command contains { $found } ({ $code }), which the shell does not treat as { $ascii }. Switch your input method to English and type { $ascii } instead.
 full-width-space = This command contains a full-width or non-breaking space ({ $code }), which does not separate words in the shell. Replace it with an ordinary space.
+# The timeline and the union diagram
+timeline-title = History
+timeline-earlier = +{ $n } earlier
+union-unchanged = { $n ->
+    [one] 1 unchanged top-level name
+   *[other] { $n } unchanged top-level names
+}

@@ -13,7 +13,7 @@ use ratatui::text::{Line, Span};
 
 use crate::lab::View;
 use crate::lab::session::{CommandLine, Outcome, Phase, ProbeLine, QuestionLine};
-use crate::tui::draw::{ground, margin, put_lines, scrolled};
+use crate::tui::draw::{ends_within_word, ground, margin, put_lines, scrolled};
 use crate::tui::scene::Scene;
 use crate::tui::screen_state::{Matter, Page as Over, digits};
 use crate::tui::theme::Paint;
@@ -442,7 +442,10 @@ impl Page<'_> {
     fn hanging(&mut self, mark: Span<'static>, text: &str) {
         let lines = markdown(text, &self.scene.ui.theme, self.width.saturating_sub(2));
         for (i, mut line) in lines.into_iter().enumerate() {
-            line.spans.insert(0, if i == 0 { mark.clone() } else { Span::raw("  ") });
+            // An indent in the middle of a word would break the command when it is copied.
+            if i == 0 || !self.lines.last().is_some_and(ends_within_word) {
+                line.spans.insert(0, if i == 0 { mark.clone() } else { Span::raw("  ") });
+            }
             self.lines.push(line);
         }
     }

@@ -89,7 +89,7 @@ pub fn command(line: &str, turn: Turn, theme: &Theme, width: usize) -> Vec<Line<
             Span::styled(pad, theme.on(ink, Paint::Raised)),
         ];
         spans.extend(tab.then(|| Span::styled(" Tab ", bold(theme.on(Paint::Ink, Paint::Good)))));
-        Line::from(spans)
+        Line::from(spans).style(theme.on(ink, Paint::Raised))
     };
     rows.into_iter().enumerate().map(row).collect()
 }
