@@ -250,14 +250,20 @@ fn modules_named<'a>(
 
 /// Returns each group of files that import each other, directly or through other files.
 ///
-/// Imports between a module and its own submodules are ignored: they form one unit.
+/// A submodule may use its parent, so such imports are ignored. So is a parent's re-export of an
+/// item from its own submodule.
 fn cycles(all: &BTreeMap<&str, String>) -> Vec<String> {
     let within =
         |inner: &str, outer: &str| outer.is_empty() || inner.starts_with(&format!("{outer}/"));
+    let re_export = Regex::new(r"pub(?:\([a-z]+\))? use ([a-z_]+)[^;]*;").unwrap();
     let mut imports = BTreeMap::new();
     for (file, source) in all {
-        let mut named = modules_named(file, source, all);
-        named.retain(|other| other != file && !within(file, other) && !within(other, file));
+        let keep_foreign = |found: &regex::Captures<'_>| match &found[1] {
+            "crate" | "super" => found[0].to_owned(),
+            _ => String::new(),
+        };
+        let mut named = modules_named(file, &re_export.replace_all(source, keep_foreign), all);
+        named.retain(|other| other != file && !within(file, other));
         imports.insert(*file, named);
     }
     let mut reachable = BTreeMap::new();
@@ -363,4 +369,14 @@ fn a_long_cycle_is_found_and_a_chain_is_not() {
     };
     assert_eq!(cycles(&files("use crate::a;")), ["a, b, c, d"]);
     assert!(cycles(&files("")).is_empty());
+}
+
+#[test]
+fn a_cycle_through_a_parent_module_is_found_unless_the_parent_only_re_exports() {
+    let files = |parent: &str| {
+        let sources = [parent, "use crate::b;", "use crate::a::Item;"];
+        ["a", "a/child", "b"].into_iter().zip(sources.map(String::from)).collect()
+    };
+    assert_eq!(cycles(&files("use child::Thing;")), ["a, a/child, b"]);
+    assert!(cycles(&files("pub use child::Thing;")).is_empty());
 }

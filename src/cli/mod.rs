@@ -36,6 +36,7 @@ use crate::tui::Settings;
 
 /// The program's own verbs, with one line of help; those without one are for the program itself.
 const VERBS: &[(&str, Verb, &str)] = &[
+    ("playground", screen::playground, "experiment freely with Raft, a union and a volume"),
     ("run", run::main, "a fresh world for one command, or a shell"),
     ("enter", enter::main, "join a running world from another terminal"),
     ("demo", demo::main, "show a lab live in a lecture hall"),
@@ -60,7 +61,7 @@ const VERBS: &[(&str, Verb, &str)] = &[
 ];
 
 /// Verbs for the machine itself, and not for somebody who is in a world.
-const OUTSIDE: [&str; 6] = ["run", "enter", "demo", "worlds", "doctor", "screen"];
+const OUTSIDE: [&str; 7] = ["playground", "run", "enter", "demo", "worlds", "doctor", "screen"];
 
 /// What stands before the verb.
 #[derive(Parser)]

@@ -11,7 +11,7 @@ use crate::i18n::Message;
 use crate::lab::Course;
 use crate::tui::host::Host;
 use crate::tui::shell::FullWidth;
-use crate::tui::{Demo, Gone, run, shared_moment};
+use crate::tui::{Demo, Gone, run, run_playground, shared_moment};
 
 /// Open the screen: the labs, and the world under glass.
 #[derive(Parser)]
@@ -29,6 +29,12 @@ struct Args {
     /// Record that into this file.
     #[arg(long, value_name = "FILE", hide = true)]
     record: Option<PathBuf>,
+    /// Start in the playground.
+    #[arg(long, hide = true, conflicts_with = "demo")]
+    playground: bool,
+    /// Delete the playground's saved world first.
+    #[arg(long, hide = true, requires = "playground")]
+    reset: bool,
     /// The descriptor of the supervisor's socket.
     #[arg(long, value_name = "FD", hide = true)]
     host: Option<i32>,
@@ -36,6 +42,8 @@ struct Args {
 
 pub fn main(words: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium screen", words);
+    // Without a value, `--demo` asks for any world with which to try the screen.
+    let playground = args.playground || args.demo == Some(None);
     let lab = args.demo.flatten();
     // Before `terrarium demo` existed, `--demo` took the folder of a journal.
     let is_lab = |id: &str| Course::of_environment().is_ok_and(|course| course.lab(id).is_some());
@@ -49,19 +57,37 @@ pub fn main(words: &[OsString]) -> ExitCode {
         Some(fd) => {
             // However the supervisor ends, the terminal is given back.
             let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGHUP);
-            show(
-                Host::inherited(fd),
-                lab.map(|lab| Demo { lab, step: args.step, record: args.record }),
-            )
+            let host = Host::inherited(fd);
+            let demo = lab.map(|lab| Demo { lab, step: args.step, record: args.record });
+            match demo {
+                None if playground => exit_code("playground", run_playground(host, args.reset)),
+                None => exit_code("screen", run(host, None)),
+                demo => exit_code("demo", run(host, demo)),
+            }
         }
         None => super::supervisor::main(words, args.loopback),
     }
 }
 
-/// Shows the screen over a host until the person leaves.
-fn show(host: Host, demo: Option<Demo>) -> ExitCode {
-    let verb = if demo.is_some() { "demo" } else { "screen" };
-    match run(host, demo) {
+/// Open the playground: five Raft nodes, a union and a replicated volume, with a shell and no steps.
+#[derive(Parser)]
+#[command(name = "terrarium playground")]
+struct PlaygroundArgs {
+    /// Delete everything that was saved in the playground, and set it up again.
+    #[arg(long)]
+    reset: bool,
+}
+
+/// Runs `terrarium playground`.
+pub(super) fn playground(words: &[OsString]) -> ExitCode {
+    let args: PlaygroundArgs = super::parse("terrarium playground", words);
+    let words = ["--playground"].into_iter().chain(args.reset.then_some("--reset"));
+    super::supervisor::main(&words.map(OsString::from).collect::<Vec<_>>(), false)
+}
+
+/// Returns the exit code for the way in which the screen ended, and prints any error.
+fn exit_code(verb: &str, outcome: std::io::Result<Gone>) -> ExitCode {
+    match outcome {
         Ok(Gone::Left) => ExitCode::SUCCESS,
         Ok(Gone::Signal(number)) => ExitCode::from(128 + u8::try_from(number).unwrap_or(0)),
         Err(error) => super::fail(verb, &error, 5),

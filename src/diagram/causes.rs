@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
-use super::events::{is_story, stops};
+use super::events::{is_about_storage, is_story, stops};
 use super::node_state::minority;
 use super::scene::Scene;
 use crate::raft::{RaftEvent, Role};
@@ -40,7 +40,7 @@ pub fn breaks<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
         What::Command { refused: None, .. } => is_story(other),
         _ => false,
     };
-    let done: Vec<_> = if scene.world.raft.nodes.is_empty() {
+    let done: Vec<_> = if is_about_storage(scene.world, event) {
         before(scene, event)
             .filter(|other| (other.seq > step) == (event.seq > step))
             .filter(acts)

@@ -1,5 +1,8 @@
 //! Classifies events: which ones are worth listing, decide an outcome, or refuse a request.
 
+use std::path::Path;
+
+use crate::lab::Picture;
 use crate::raft::{EntryView, Index, RaftEvent, Role};
 use crate::union::UnionEvent::{CopiedUp, WhiteoutMade};
 use crate::volume::VolumeEvent;
@@ -126,4 +129,56 @@ pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> 
         _ => event.cause.as_ref().is_some_and(causes),
     };
     refusal.or_else(|| story().find(is_big)).or_else(|| story().next())
+}
+
+/// Returns the diagram that shows what the user touched in `event`. Background activity, such as
+/// an election or a self-heal, has no subject.
+pub fn subject(world: &World, event: &Event) -> Option<Picture> {
+    match &event.what {
+        What::Raft(RaftEvent::Asked { .. }) => Some(Picture::Cluster),
+        What::Union(_) => Some(Picture::Union),
+        What::Volume(VolumeEvent::Step { layer, .. }) if layer == "vfs" => Some(Picture::Volume),
+        What::Command { text, by, .. } if by == "screen" => mentioned(world, text),
+        What::Typed { line, folder, .. } => {
+            mentioned(world, line).or_else(|| mentioned(world, folder))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the diagram of the last tool, node, server or path that `text` names, which is usually the
+/// target of the command.
+fn mentioned(world: &World, text: &str) -> Option<Picture> {
+    if text.starts_with("lxc-") {
+        return Some(Picture::Container);
+    }
+    let unions = world
+        .union
+        .mounts
+        .iter()
+        .flat_map(|(at, mount)| mount.branches.iter().map(|branch| &branch.path).chain([at]));
+    let bricks = world.volume.volumes.values().flat_map(|volume| &volume.bricks);
+    let volumes =
+        bricks.map(|brick| &brick.path).chain(world.volume.mounts.iter().map(|(at, _)| at));
+    text.rsplit(|c: char| c.is_whitespace() || ",:=<>|;'\"".contains(c)).find_map(|word| {
+        let contains_word = |directory: &String| Path::new(word).starts_with(directory);
+        let is_server = word.strip_prefix("server").is_some_and(|n| n.parse::<u8>().is_ok());
+        match word {
+            "redis-cli" | "redis-benchmark" | "nodes" | "renew" => Some(Picture::Cluster),
+            "aufs" | "union" => Some(Picture::Union),
+            "gluster" | "glusterfs" => Some(Picture::Volume),
+
+            _ if world.raft.nodes.contains_key(word) => Some(Picture::Cluster),
+            _ if unions.clone().any(contains_word) => Some(Picture::Union),
+            _ if is_server || volumes.clone().any(contains_word) => Some(Picture::Volume),
+            _ => None,
+        }
+    })
+}
+
+/// Returns whether `event` concerns storage rather than Raft.
+pub fn is_about_storage(world: &World, event: &Event) -> bool {
+    world.raft.nodes.is_empty()
+        || matches!(event.what, What::Volume(_))
+        || subject(world, event).is_some_and(|subject| subject != Picture::Cluster)
 }

@@ -77,6 +77,9 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
     let short = |place: Where, verb: Verb| {
         let name = match (verb, ui.whole) {
             (Verb::Freeze, _) if scene.world.frozen => "go-on".into(),
+            (Verb::PageDown, _) if ui.playground.is_some() && ui.page.is_none() => {
+                "examples".into()
+            }
             (Verb::Zoom, Whole::Shell) => "picture".into(),
             (Verb::Zoom, Whole::Picture) => "whole".into(),
             _ => verb.name(),
@@ -113,6 +116,7 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
             // Who has chosen a node wants its keys; a hall is given no hints.
             let step: &[Verb] = match ui.passed() {
                 _ if ui.node.is_some() => &[],
+                _ if ui.playground.is_some() => &[Verb::Freeze, Verb::Reset],
                 true if ui.is_last_step() => &[Verb::Decisive],
                 true => &[Verb::Next, Verb::Decisive],
                 false if ui.hall.is_some() => &[Verb::Check],
@@ -125,7 +129,7 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
             } else if !scene.world.raft.nodes.is_empty() {
                 keys.extend(menu(&[Verb::Node]));
             }
-            keys.extend(menu(&[
+            let others = [
                 Verb::Why,
                 Verb::Help,
                 Verb::Back,
@@ -134,14 +138,16 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
                 Verb::Zoom,
                 Verb::Turn,
                 Verb::Undo,
-            ]));
+            ];
+            let is_listed = |verb: &Verb| ui.supports(*verb) && !step.contains(verb);
+            keys.extend(menu(&others.into_iter().filter(is_listed).collect::<Vec<_>>()));
             keys
         }
         Place::Lab(_) if ui.replay => in_time(scene, menu(&[Verb::Back])),
         Place::Lab(_) if ui.shell.is_whole_screen() && ui.page.is_none() => {
             vec![("Ctrl-]".into(), scene.tr("short-lend")), (String::new(), scene.tr("short-own"))]
         }
-        Place::Lab(_) if ui.hall.is_some() && ui.page.is_none() => {
+        Place::Lab(_) if ui.hall.is_some() && ui.page.is_none() && ui.playground.is_none() => {
             let next = match ui.next(scene.world).filter(|_| ui.typing.is_none()) {
                 Some(Next::End) => ("Esc q", scene.tr("short-back")),
                 next => (

@@ -29,6 +29,8 @@ const BESIDE: u16 = 43;
 const WIDEST_GUIDE: u16 = 86;
 /// The minimum width of a storage diagram: three bricks, or a union of four branches.
 const STORAGE: u16 = 52;
+/// The minimum width at which every partition of five nodes fits.
+const CLUSTER: u16 = 73;
 
 /// Where everything stands. What has no place has no rows.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -118,7 +120,9 @@ fn hall((width, height): (u16, u16), pane: PaneId, shell: u16) -> Layout {
 /// Returns the width of the guide in the `upper` part of the screen. A guide that does not fit
 /// takes the columns that a storage diagram can spare. The Raft diagram needs all of its columns.
 fn guide_width(ui: &Ui, world: &World, main: PaneId, upper: Rect) -> u16 {
-    if !matches!(main, PaneId::Union | PaneId::Volume | PaneId::Container) {
+    if ui.playground.is_some()
+        || !matches!(main, PaneId::Union | PaneId::Volume | PaneId::Container)
+    {
         return GUIDE;
     }
     let (visible, total) = guide::extent(&Scene::new(world, ui), Rect { width: GUIDE, ..upper });
@@ -135,9 +139,12 @@ fn wide(ui: &Ui, world: &World, all: Layout, panes: &[PaneId]) -> Layout {
     let eras = if width >= 160 && height >= 45 { 2 } else { 1 };
     let (upper, rest) = split(all.body, all.body.height - shell - eras);
     let (eras, lower) = split(rest, eras);
+    let (shell, corner) = beside(lower, 80 + (width - WIDE) / 2);
+    if ui.playground.is_some() && is_large(ui.size) {
+        return Layout { panes: overview(panes[0], upper, corner), eras, shell, ..all };
+    }
     let (guide, picture) = beside(upper, guide_width(ui, world, panes[0], upper));
     let large = is_large(ui.size) && panes.len() > 2 && guide.width == GUIDE;
-    let (shell, corner) = beside(lower, 80 + (width - WIDE) / 2);
     let (picture, second) =
         if large { beside(picture, picture.width - BESIDE - 1) } else { (picture, corner) };
     // Where there is no guide, its place is a pane's.
@@ -149,6 +156,20 @@ fn wide(ui: &Ui, world: &World, all: Layout, panes: &[PaneId]) -> Layout {
         shell,
         ..all
     }
+}
+
+/// Places the nodes, the union, the volume and the logs of the playground, with `main` first in the
+/// list. Any other main pane replaces the logs, which the node boxes then show instead.
+fn overview(main: PaneId, upper: Rect, corner: Rect) -> Vec<(PaneId, Rect)> {
+    let (cluster, storage) = beside(upper, (upper.width / 2).max(CLUSTER));
+    let (union, rest) = split(storage, storage.height * 4 / 9);
+    let (_gap, volume) = split(rest, 1);
+    let mut panes =
+        vec![(PaneId::Cluster, cluster), (PaneId::Union, union), (PaneId::Volume, volume)];
+    let is_placed = panes.iter().any(|(pane, _)| *pane == main);
+    panes.push((if is_placed { PaneId::Log } else { main }, corner));
+    panes.sort_by_key(|(pane, _)| *pane != main);
+    panes
 }
 
 fn split(area: Rect, height: u16) -> (Rect, Rect) {

@@ -29,9 +29,11 @@ pub mod keys;
 pub mod layout;
 pub mod notes;
 mod overlay;
+mod pane_id;
 mod pane_order;
 pub mod panes;
 pub mod picture;
+mod playground;
 pub mod presenter;
 pub mod pty;
 
@@ -51,6 +53,8 @@ mod wake;
 pub use crate::diagram::{history, recent_traffic, theme, width, wrap};
 pub use crate::settings::Settings;
 pub use action::{Action, Card, Effect, Verb};
+pub use playground::Playground;
+pub(crate) use run::run_playground;
 pub use run::{Demo, Gone, run};
 pub use screen_state::{PaneId, Place, Ui, digits};
 

@@ -5,6 +5,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use crate::diagram::events::is_about_storage;
 use crate::raft::RaftEvent;
 use crate::world::{Event, What};
 
@@ -70,13 +71,17 @@ fn keys(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
         let nodes = !scene.world.raft.nodes.is_empty();
         // A hall is given no hints.
         let has = |verb: Verb| {
-            (nodes || !verb.is_for_nodes()) && (scene.ui.hall.is_none() || verb != Verb::Hint)
+            scene.ui.supports(verb)
+                && (nodes || !verb.is_for_nodes())
+                && (scene.ui.hall.is_none() || verb != Verb::Hint)
         };
         let rows: Vec<_> =
             TABLE.iter().filter(|row| row.place == *place && has(row.verb)).collect();
         let name =
             |row: &Row| if row.verb == Verb::Time { scene.tr("keys-arrows") } else { shown(row) };
         let texts = rows.iter().map(|row| match row.verb {
+            Verb::Take if scene.ui.playground.is_some() => scene.tr("short-turn"),
+            Verb::Reset if scene.ui.playground.is_some() => scene.tr("playground-reset"),
             Verb::PageDown if scene.ui.hall.is_some() => scene.tr("short-go-on"),
             Verb::PageUp if scene.ui.hall.is_some() => scene.tr("verb-time"),
             verb => scene.tr(&format!("verb-{}", verb.name())),
@@ -146,7 +151,9 @@ fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     lines.extend(logs(scene, event, width).unwrap_or_default());
     let then = scene.ui.past.at(event.seq);
     let world = then.as_ref().map_or(scene.world, |then| &then.world);
+    let is_storage = is_about_storage(world, event);
     let missing = picture::missing_majority(scene, world)
+        .filter(|_| !is_storage)
         .or_else(|| picture::lacks(&Scene { world, ..*scene }, event));
     let breaks = if chain.len() == 1 && events::refuses(event) {
         events::breaks(scene, event)
@@ -155,7 +162,7 @@ fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     };
     if !breaks.is_empty() || missing.is_some() {
         lines.push(Line::default());
-        let stood = if scene.world.raft.nodes.is_empty() { "why-before" } else { "why-broken" };
+        let stood = if is_storage { "why-before" } else { "why-broken" };
         lines.extend(dim(missing.unwrap_or_else(|| scene.tr(stood)), 0));
         lines.extend(breaks.into_iter().flat_map(whole));
     }

@@ -29,6 +29,9 @@ pub fn has_content(pane: PaneId, world: &World) -> bool {
 /// Returns the panes that have something to show, starting with the subject of the lab. The list
 /// is rotated once for each time that the user has switched panes.
 pub fn order(world: &World, ui: &Ui) -> Vec<PaneId> {
+    if let Some(playground) = ui.playground {
+        return playground.panes();
+    }
     let main = ui.picture();
     // The container diagram includes the union or volume that the containers use.
     let is_included = |id| {

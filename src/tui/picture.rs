@@ -22,7 +22,7 @@ fn in_pane<'a>(scene: &Scene<'a>, area: Rect) -> diagram::scene::Scene<'a> {
         goal: lesson.map(|lesson| lesson.goal(lang)).unwrap_or_default(),
         question_open: ui.wonders(),
         suggested: if let Some(Offer::Line(line)) = ui.offer() { line } else { String::new() },
-        may_suggest_delivery: lesson.is_some()
+        may_suggest_delivery: (lesson.is_some() || ui.playground.is_some())
             && next_command.is_none_or(|next| next.line.starts_with("lab deliver")),
         asks_audience: ui.hall.is_some() && guide::asks(scene),
         audience_lines: guide::hall(scene, area.width.saturating_sub(2).into()),

@@ -81,6 +81,15 @@ pub struct Demo {
 
 /// Runs the screen until the person leaves. The course is read after the first frame, on a thread of its own.
 pub fn run(host: Host, demo: Option<Demo>) -> io::Result<Gone> {
+    start(host, demo, None)
+}
+
+/// Runs the screen, starting in the playground. With `reset`, its saved world is deleted first.
+pub(crate) fn run_playground(host: Host, reset: bool) -> io::Result<Gone> {
+    start(host, None, Some(reset))
+}
+
+fn start(host: Host, demo: Option<Demo>, playground: Option<bool>) -> io::Result<Gone> {
     let (mail, inbox) = mpsc::unbounded_channel();
     let (settings, warning) = Settings::load_for_screen();
     if let Some(warning) = warning {
@@ -102,7 +111,7 @@ pub fn run(host: Host, demo: Option<Demo>) -> io::Result<Gone> {
     let told = mail.clone();
     let course = || Course::of_environment().map_err(|bad| bad.to_string());
     std::thread::spawn(move || told.send(Mail::Course(open::caught(course))));
-    let loop_ = Loop {
+    let mut event_loop = Loop {
         screen,
         ui,
         settings,
@@ -121,7 +130,10 @@ pub fn run(host: Host, demo: Option<Demo>) -> io::Result<Gone> {
         telling: None,
         demo,
     };
-    runtime.block_on(loop_.live(inbox, shelled))
+    if let Some(reset) = playground {
+        event_loop.start_in_playground(reset);
+    }
+    runtime.block_on(event_loop.live(inbox, shelled))
 }
 
 /// When the next frame is due.
@@ -339,7 +351,7 @@ impl Loop {
     /// The open lab went on.
     fn lesson(&mut self) -> io::Result<()> {
         self.due = Due::Now;
-        let view = self.lab.as_ref().map(|lab| lab.session.view());
+        let view = self.lab.as_ref().and_then(|lab| Some(lab.session.as_ref()?.view()));
         view.map_or(Ok(()), |view| self.act(Action::Lesson(view)))
     }
 

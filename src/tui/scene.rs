@@ -42,7 +42,7 @@ impl<'a> Scene<'a> {
             past: self.past,
             rewound: self.is_back(),
             presenting: ui.hall.is_some(),
-            interactive: ui.lesson.is_some(),
+            interactive: ui.lesson.is_some() || ui.playground.is_some(),
             selected: ui.node.as_deref(),
             step_start: self.begun(),
             ..diagram::scene::Scene::new(self.world, self.pulse, &ui.past, ui.texts, ui.theme)
@@ -56,6 +56,9 @@ impl<'a> Scene<'a> {
 
     /// The last event before it was the person's turn in this step, and its time.
     pub fn begun(&self) -> (u64, u64) {
+        if let Some(playground) = self.ui.playground {
+            return playground.since;
+        }
         let lesson = self.ui.lesson.as_ref();
         lesson.and_then(|view| view.record.steps.get(&view.step().id)?.begun).unwrap_or_default()
     }

@@ -5,14 +5,16 @@ use std::sync::Arc;
 
 use crossterm::event::KeyEvent;
 
+use crate::lab::View;
 use crate::lab::session::{CommandLine, Outcome, Phase, QuestionLine};
-use crate::lab::{Picture, View};
 use crate::world::Name;
 
 use super::action::{Card, Verb};
 use super::demo::{Hall, Typing};
 use super::history::{Moment, Past, Play};
 
+pub use super::pane_id::PaneId;
+use super::playground::Playground;
 use super::recent_traffic::Pulse;
 use super::shell::Shell;
 use super::theme::{Paint, Theme};
@@ -94,31 +96,8 @@ pub struct Ui {
     pub hall: Option<Hall>,
     /// Whether it is all past: there is no lab and no shell.
     pub replay: bool,
-}
-
-/// A pane's name in the program.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-#[allow(missing_docs)]
-pub enum PaneId {
-    Cluster,
-    Log,
-    Volume,
-    Request,
-    Union,
-    Container,
-    Events,
-}
-
-impl PaneId {
-    /// The pane that draws what a lab is about.
-    pub fn of(about: Picture) -> Self {
-        match about {
-            Picture::Cluster => Self::Cluster,
-            Picture::Union => Self::Union,
-            Picture::Volume => Self::Volume,
-            Picture::Container => Self::Container,
-        }
-    }
+    /// The playground, if it is open instead of a lab.
+    pub playground: Option<Playground>,
 }
 
 /// Which screen is shown.
@@ -180,7 +159,21 @@ impl Ui {
 
     /// The pane that the lab is about.
     pub fn picture(&self) -> Option<PaneId> {
-        Some(PaneId::of(self.lesson.as_ref()?.lab.picture?))
+        match self.playground {
+            Some(playground) => Some(playground.focus),
+            None => Some(PaneId::of(self.lesson.as_ref()?.lab.picture?)),
+        }
+    }
+
+    /// Returns whether `verb` is available. The playground has no verbs that concern steps.
+    pub(super) fn supports(&self, verb: Verb) -> bool {
+        self.playground.is_none() || Playground::supports(verb)
+    }
+
+    /// Returns whether the list has its last entry, the playground. The entry appears only once the labs are
+    /// loaded, so that an early Enter cannot open it instead of the first lab.
+    pub(super) fn lists_playground(&self) -> bool {
+        !self.cards.is_empty() || !self.no_cards.is_empty()
     }
 
     /// Whether the step is passed.
@@ -281,6 +274,9 @@ impl Ui {
 
     /// What stands in the prompt in grey: the step's next command, and when there is none left, how to go on.
     pub fn offer(&self) -> Option<Offer> {
+        if self.playground.is_some() {
+            return Some(Offer::Do(Verb::Turn));
+        }
         let lesson = self.lesson.as_ref()?;
         match lesson.phase {
             Phase::Passed => {

@@ -20,6 +20,7 @@ pub use menu::LOOKS;
 
 use super::action::{Action, Effect, Verb};
 use super::keys::{self, Where};
+use super::playground::{self, Playground};
 use super::screen_state::{Matter, Place, Ui, Whole};
 use super::shell::FullWidth;
 use super::theme::Paint;
@@ -44,6 +45,9 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
         }
         Action::Event(event) => {
             ui.pulse.see(&event);
+            if let Some(playground) = &mut ui.playground {
+                playground.follow(world, &event);
+            }
             let at = event.at;
             if ui.past.see(world, event, is_set(ui)) {
                 time::linger(ui, world, at);
@@ -60,7 +64,7 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
                 cards.iter().rposition(|card| card.done > 0 && card.done < card.lab.steps.len());
             let begun = begun.or_else(|| cards.iter().rposition(|card| card.done > 0));
             let at = begun.filter(|_| ui.cards.is_empty()).unwrap_or(ui.card);
-            ui.card = at.min(cards.len().saturating_sub(1));
+            ui.card = at.min(cards.len());
             ui.cards = cards;
         }
         Action::Lesson(lesson) => {
@@ -77,6 +81,7 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
         }
         Action::Opened => {
             if let Place::Opening(lab) = &ui.place {
+                ui.playground = (lab == playground::ID).then(|| Playground::new(world));
                 // What was told of the list is not said in the lab.
                 (ui.place, ui.notice) = (Place::Lab(lab.clone()), None);
             }
@@ -138,7 +143,7 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     }
     let is_letter = matches!(key.code, KeyCode::Char('a'..='z')) && key.modifiers.is_empty();
     let begins = ui.lent && is_letter && !ui.shell.is_whole_screen();
-    if begins && (ui.again.is_some() || keys::find(Where::Menu, key).is_none()) {
+    if begins && (ui.again.is_some() || menu::find(ui, key).is_none()) {
         // A word that is meant for the shell: nothing of it is lost. Who has read what the first letter asked begins another.
         (ui.lent, ui.page) = (false, None);
         let word = ui.again.take().filter(|(_, _, asked)| ui.now < asked + WORD);
@@ -170,7 +175,7 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
 
 /// A key of the list of labs, and of a lab that is being opened.
 fn in_list(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
-    let last = ui.cards.len().saturating_sub(1);
+    let last = ui.cards.len();
     match verb {
         Verb::Back if ui.place == Place::List => return vec![Effect::Quit],
         Verb::Back => return vec![Effect::Leave { sure: true }],
@@ -195,6 +200,7 @@ fn in_list(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
         Verb::Down if ui.place == Place::List => ui.card = (ui.card + 1).min(last),
         Verb::Open if ui.place == Place::List => {
             let id = ui.cards.get(ui.card).map(|card| card.lab.id.clone());
+            let id = id.or_else(|| ui.lists_playground().then(|| playground::ID.to_owned()));
             ui.place = id.clone().map_or(Place::List, Place::Opening);
             return id.map(Effect::Open).into_iter().collect();
         }
@@ -210,7 +216,7 @@ fn closed(ui: &mut Ui, why: &str) {
         return;
     }
     ui.place = Place::List;
-    (ui.lesson, ui.page, ui.again) = (None, None, None);
+    (ui.lesson, ui.playground, ui.page, ui.again) = (None, None, None, None);
     (ui.lent, ui.turned, ui.whole, ui.guide_scroll) = (false, 0, Whole::None, 0);
     (ui.pulse, ui.past, ui.moment, ui.plays, ui.waits) = Default::default();
     ui.shell.reset();

@@ -18,6 +18,7 @@ use super::layout::{Layout, too_small};
 use super::overlay;
 use super::panes::{ground, guide, put, shell};
 use super::picture;
+use super::playground;
 use super::scene::Scene;
 use super::screen_state::{Page, Place, Ui};
 use super::theme::Paint;
@@ -110,6 +111,9 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let (ui, lab) = (scene.ui, matches!(scene.ui.place, Place::Lab(_)));
     let right = if lab { clock(scene) } else { ui.texts.name().to_owned() };
     let title = match (&ui.place, ui.cards.get(ui.card)) {
+        (Place::Lab(name) | Place::Opening(name), _) if name == playground::ID => {
+            scene.tr("playground-title")
+        }
         (Place::Lab(name), None) => name.clone(),
         (Place::List, _) | (_, None) => scene.tr("app-title"),
         (_, Some(card)) => card.lab.title.get(ui.texts.lang()).to_owned(),
@@ -119,6 +123,14 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut x =
         put(buffer, area, area.x + 1, area.y, &clip(&title, room), scene.of(Paint::Bright)) + 3;
     let end = area.right().saturating_sub(u16::try_from(columns(&right)).unwrap_or(0) + 1);
+    if let Some(playground) = ui.playground {
+        let tabs = Rect { width: end.saturating_sub(area.x + 1), ..area };
+        for (pane, name) in playground.tabs(scene.world) {
+            let style =
+                scene.of(if pane == playground.focus { Paint::Selected } else { Paint::Dim });
+            x = put(buffer, tabs, x, area.y, &format!(" {} ", scene.tr(name)), style);
+        }
+    }
     // Where there is little room the marks stand close.
     let air = u16::from(usize::from(end.saturating_sub(x)) > 2 * steps + 3);
     let marks = ui

@@ -241,3 +241,31 @@ fn the_shell_of_run_points_at_a_full_width_character() {
     session.types(&format!("clear; SHELL=/bin/bash {PROGRAM} run\r")).sees("server1:");
     session.types("ls －l\r").sees("\n  ls －l\n     ^^\n").sees("U+FF0D");
 }
+
+#[test]
+fn the_playground_runs_is_saved_between_visits_and_can_be_reset() {
+    let mut session = shell_in_a_folder();
+    let visit = |session: &mut Session, flags: &str| {
+        session.types(&format!("clear; {PROGRAM} playground {flags}; echo le''ft\r"));
+        session.sees("LEADER").sees("middle ro").sees("server3 brick").sees("server1:~#");
+    };
+    let leave = |session: &mut Session| {
+        session.types(LEADER).types("q").sees("0/10").types("q").sees("left");
+    };
+    let read = "echo $(lab client n2 GET k) $(cat /mnt/union/notes /mnt/gv0/f) e''nd\r";
+    visit(session.resize(160, 45), "");
+    session
+        .types("lab client n1 SET k one; echo two > /mnt/union/notes; echo three > /mnt/gv0/f\r");
+    session.types(read).sees("two three end");
+    leave(&mut session);
+    visit(&mut session, "");
+    session
+        .types(read)
+        .sees("two three end")
+        .types("lab client n3 GET k | tr a-z A-Z\r")
+        .sees("ONE");
+    leave(&mut session);
+    visit(&mut session, "--reset");
+    session.types(read).sees("from lower end");
+    leave(&mut session);
+}

@@ -5,6 +5,7 @@ mod hall;
 mod keys;
 mod moments;
 mod past;
+mod playground;
 mod readability;
 mod settings;
 mod storage;

@@ -40,7 +40,7 @@ fn every_row_of_a_long_command_is_inside_its_box() {
         let is_box = |bg: Color| bg == raised;
         row[..40].iter().map(|cell| is_box(cell.bg)).collect()
     };
-    assert!(screen.lines().nth(first + 2).unwrap().starts_with([':', '/']), "{screen}");
+    assert!(screen.lines().nth(first + 2).unwrap().starts_with(['=', ':', '/']), "{screen}");
     assert!((first..first + 3).all(|y| box_of(y) == [true; 40]), "{screen}");
 }
 

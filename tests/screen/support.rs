@@ -202,6 +202,7 @@ fn named(name: &str) -> KeyEvent {
         "up" => KeyCode::Up,
         "right" => KeyCode::Right,
         "left" => KeyCode::Left,
+        "home" => KeyCode::Home,
         "pgdn" => KeyCode::PageDown,
         "pgup" => KeyCode::PageUp,
         _ => return control(name.chars().last().expect("a key's name ends in its character")),

@@ -552,3 +552,69 @@ union-unchanged = { $n ->
     [one] 1 unchanged top-level name
    *[other] { $n } unchanged top-level names
 }
+screen-world-unreachable = cannot connect to the lab's world at { $socket }: { $why }
+
+# The playground
+playground-title = Playground
+playground-entry = Playground: experiment freely, without steps
+playground-about = Five Raft nodes, a union mount of three directories and a volume with three replicas, all running. Type any command and watch the diagrams. Your changes are saved between visits, and nothing here is graded.
+playground-tab-raft = Raft
+playground-tab-union = Union
+playground-tab-volume = Volume
+playground-tab-containers = LXC
+playground-tab-logs = Logs
+playground-reset = reset the playground (then Enter)
+playground-confirm-reset = reset the playground and delete all its data
+playground-setup-failed = The playground was not set up completely ({ $why }). Press Esc x to reset it.
+playground-raft-brief = Try `lab client n1 SET x 5`, `lab kill n1` or `lab cut n1,n2 n3,n4,n5`. Run `lab speed 0.04` to watch each message.
+playground-union-brief = Try `echo more >> /mnt/union/notes` or `rm /mnt/union/readme`. The branches (the directories that are merged) are in /srv.
+playground-volume-brief = Try `lab kill server2`, then `echo hi > /mnt/gv0/new`, then `lab start server2`.
+playground-container-brief = Try `lxc-ls -f`, `lxc-start -n NAME` or `lxc-attach -n NAME`.
+playground-keys = Tab switches diagrams. Esc x resets the playground. `lab help` lists all commands.
+playground-raft =
+    Five Raft nodes, n1 to n5, replicate a key-value store. Write to it:
+
+    `lab client n1 SET x 5`
+
+    Slow the clocks to watch each message:
+
+    `lab speed 0.04`
+
+    Cause a fault, then repair it:
+
+    `lab kill n1`
+    `lab start n1`
+    `lab cut n1,n2 n3,n4,n5`
+    `lab heal`
+playground-union =
+    /mnt/union merges three directories, called branches: /srv/upper (writable), /srv/middle and /srv/lower.
+
+    Changing a read-only file copies it up:
+
+    `echo more >> /mnt/union/notes`
+
+    Deleting one creates a whiteout, a marker that hides it:
+
+    `rm /mnt/union/readme`
+    `ls -A /srv/upper`
+playground-volume =
+    The volume at /mnt/gv0 stores each file in three bricks: one directory on each of three servers.
+
+    Write while one server is down:
+
+    `lab kill server2`
+    `echo hi > /mnt/gv0/new`
+    `gluster volume heal gv0 info`
+
+    Start the server and watch it catch up:
+
+    `lab start server2`
+playground-container =
+    A container has its own root directory, processes and host name. Create one, start it and enter it:
+
+    `lxc-create -t debian -n web`
+    `lxc-start -n web`
+    `lxc-attach -n web`
+short-examples = examples
+short-reset = reset
+offer-turn = (next diagram)

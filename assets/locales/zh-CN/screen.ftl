@@ -538,3 +538,71 @@ full-width-space = 命令中含有全角空格或不换行空格（{ $code }）�
 timeline-title = 历史
 timeline-earlier = 更早 { $n } 段
 union-unchanged = 顶层另有 { $n } 项未改动
+screen-world-unreachable = 无法连接实验的世界（{ $socket }）：{ $why }
+
+# The playground
+playground-title = 自由实验
+playground-entry = 自由实验：没有步骤，随意尝试
+playground-about = 五个 Raft 节点、一个由三个目录组成的联合挂载和一个三副本的卷都已启动。输入任意命令，观察图的变化。退出后改动会保留；这里的操作不计分。
+playground-tab-raft = Raft
+playground-tab-union = 联合挂载
+playground-tab-volume = 卷
+playground-tab-containers = 容器
+playground-tab-logs = 日志
+playground-reset = 重置自由实验（回车确认）
+playground-confirm-reset = 重置自由实验，并删除其中的全部数据
+playground-setup-failed = 自由实验的环境没有完全准备好（{ $why }）。可按 Esc x 重置。
+playground-raft-brief = 可以试试 `lab client n1 SET x 5`、`lab kill n1` 或 `lab cut n1,n2 n3,n4,n5`。运行 `lab speed 0.04` 可以看清每条消息。
+playground-union-brief = 可以试试 `echo more >> /mnt/union/notes` 或 `rm /mnt/union/readme`。各分支（被合并的目录）位于 /srv。
+playground-volume-brief = 可以依次试试 `lab kill server2`、`echo hi > /mnt/gv0/new` 和 `lab start server2`。
+playground-container-brief = 可以试试 `lxc-ls -f`、`lxc-start -n 名称` 或 `lxc-attach -n 名称`。
+playground-keys = Tab 切换图；Esc x 重置自由实验；`lab help` 列出所有命令。
+playground-raft =
+    n1 到 n5 五个 Raft 节点共同复制一个键值存储。写入一个值：
+
+    `lab client n1 SET x 5`
+
+    放慢时钟，观察每条消息：
+
+    `lab speed 0.04`
+
+    制造故障，再恢复：
+
+    `lab kill n1`
+    `lab start n1`
+    `lab cut n1,n2 n3,n4,n5`
+    `lab heal`
+playground-union =
+    /mnt/union 合并了三个目录（称为分支）：可写的 /srv/upper，以及只读的 /srv/middle 和 /srv/lower。
+
+    修改只读分支中的文件，会先把它复制到上层：
+
+    `echo more >> /mnt/union/notes`
+
+    删除这样的文件，会生成一个用来隐藏它的标记（whiteout）：
+
+    `rm /mnt/union/readme`
+    `ls -A /srv/upper`
+playground-volume =
+    挂载在 /mnt/gv0 的卷把每个文件保存到三个 brick 中。brick 是服务器上用来存放数据的目录。
+
+    在一台服务器宕机时写入：
+
+    `lab kill server2`
+    `echo hi > /mnt/gv0/new`
+    `gluster volume heal gv0 info`
+
+    重新启动它，观察数据如何修复：
+
+    `lab start server2`
+playground-container =
+    容器有独立的根目录、进程和主机名。创建、启动并进入一个容器：
+
+    `lxc-create -t debian -n web`
+    `lxc-start -n web`
+    `lxc-attach -n web`
+short-examples = 示例
+short-reset = 重置
+offer-turn = （切换到下一张图）
+help-playground = 自由实验：五个 Raft 节点、一个联合挂载和一个复制卷，没有步骤
+help-playground-reset = 删除自由实验中保存的全部内容，并重新准备环境

@@ -26,6 +26,9 @@ use markdown::{Turn, behind, command};
 
 /// Draws the guide in its place. What one answers is always seen, whatever is told over it.
 pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
+    if area.is_empty() {
+        return;
+    }
     if !scene.ui.is_narrow() {
         return page(scene, area, buffer);
     }
@@ -57,8 +60,9 @@ pub fn extent(scene: &Scene<'_>, area: Rect) -> (usize, usize) {
 
 /// Whether there is more of the guide than is seen.
 pub fn has_more(scene: &Scene<'_>) -> bool {
-    scene.ui.is_narrow() || {
-        let (seen, lines) = extent(scene, scene.ui.layout(scene.world).guide);
+    let area = scene.ui.layout(scene.world).guide;
+    scene.ui.is_narrow() || area.is_empty() || {
+        let (seen, lines) = extent(scene, area);
         seen + scene.ui.guide_scroll < lines
     }
 }
@@ -107,6 +111,13 @@ pub fn brief(
     width: u16,
     height: u16,
 ) -> (Vec<Line<'static>>, Vec<Line<'static>>) {
+    if let Some(playground) = scene.ui.playground {
+        let text = scene.tr(playground.examples()[0]);
+        return (
+            markdown(&text, &scene.ui.theme, usize::from(width).saturating_sub(2)),
+            Vec::new(),
+        );
+    }
     let Some(lesson) = &scene.ui.lesson else { return Default::default() };
     let lang = scene.ui.texts.lang();
     let mut page = Page { scene, width: usize::from(width).saturating_sub(2), lines: Vec::new() };
@@ -173,6 +184,11 @@ fn sentence(text: &str) -> &str {
 /// The whole guide, and which of its lines matter now: what was asked for or came last, and the open question. Once the step is
 /// passed it is what the step meant, and no more what was to do.
 fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>; 2]) {
+    if let Some(playground) = scene.ui.playground {
+        let text =
+            [playground.examples()[1], "playground-keys"].map(|id| scene.tr(id)).join("\n\n");
+        return (markdown(&text, &scene.ui.theme, width), Default::default());
+    }
     let Some(lesson) = &scene.ui.lesson else { return Default::default() };
     let lang = scene.ui.texts.lang();
     let mut page = Page { scene, width, lines: Vec::new() };

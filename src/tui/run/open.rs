@@ -3,24 +3,33 @@
 use std::ffi::OsString;
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
+use crate::i18n::Message;
 use crate::lab::keeper_stage::Live;
-use crate::lab::{self, Progress, Session, progress};
+use crate::lab::{self, Progress, Session, Stage, progress};
 use crate::tui::action::{Action, Wish};
 use crate::tui::demo::Hall;
 use crate::tui::host::{Entrance, Host, Request};
+use crate::tui::playground;
 use crate::tui::screen_state::Place;
 use crate::world::World;
 use crate::world::client::Client;
 
 use super::{Due, Gone, Loop, Mail, UnboundedSender, watch};
 
+const PLAYGROUND_SETUP: &str = include_str!("../../../assets/playground.sh");
+/// How long that script may run.
+const SETUP_LIMIT: Duration = Duration::from_secs(120);
+
 /// A lab that is open.
 pub(super) struct Lab {
     /// The line to its world.
     pub client: Client,
     /// Its life under the person's hands.
-    pub session: Session,
+    pub session: Option<Session>,
+    /// An error that did not prevent the world from opening.
+    pub warning: Option<String>,
     /// The words that lead into it.
     pub inside: Vec<OsString>,
 }
@@ -28,16 +37,17 @@ pub(super) struct Lab {
 impl Lab {
     /// The person wishes this. Never waits.
     pub fn wish(&self, wish: &Wish) {
+        let Some(session) = &self.session else { return };
         match wish {
-            Wish::Check => self.session.check(),
-            Wish::Cancel => self.session.cancel(),
-            Wish::Hint => self.session.hint(),
-            Wish::Next => self.session.next(),
-            Wish::Skip => self.session.skip(),
-            Wish::Undo => self.session.reset_step(),
-            Wish::Reset => self.session.reset_lab(),
-            Wish::Solve => self.session.show(),
-            Wish::Answer(question, choice) => self.session.answer(question, choice),
+            Wish::Check => session.check(),
+            Wish::Cancel => session.cancel(),
+            Wish::Hint => session.hint(),
+            Wish::Next => session.next(),
+            Wish::Skip => session.skip(),
+            Wish::Undo => session.reset_step(),
+            Wish::Reset => session.reset_lab(),
+            Wish::Solve => session.show(),
+            Wish::Answer(question, choice) => session.answer(question, choice),
         }
     }
 }
@@ -46,8 +56,21 @@ impl Loop {
     /// Opens a lab, on a thread of its own. `anew`: without its progress and its world, once what holds them is gone.
     pub(super) fn open(&mut self, lab: &str, anew: Option<Option<Lab>>) {
         self.opening += 1;
-        let Some(lab) = self.course.lab(lab).cloned() else { return };
         let (host, mail, opening) = (Arc::clone(&self.host), self.mail.clone(), self.opening);
+        if lab == playground::ID {
+            std::thread::spawn(move || {
+                let outcome = caught(|| {
+                    if let Some(closing) = anew {
+                        drop(closing);
+                        host.ask(&Request::Reset(playground::ID.into()))?;
+                    }
+                    begin_playground(&host, opening, &mail)
+                });
+                mail.send(Mail::Opened(opening, outcome))
+            });
+            return;
+        }
+        let Some(lab) = self.course.lab(lab).cloned() else { return };
         let step = self.demo.as_mut().and_then(|demo| demo.step.take());
         std::thread::spawn(move || {
             let outcome = caught(|| {
@@ -65,12 +88,22 @@ impl Loop {
         });
     }
 
+    /// Opens the playground without going through the list.
+    pub(super) fn start_in_playground(&mut self, reset: bool) {
+        self.ui.place = Place::Opening(playground::ID.into());
+        self.open(playground::ID, reset.then_some(None));
+    }
+
     pub(super) fn opened(&mut self, outcome: Result<Lab, String>) -> io::Result<()> {
         self.due = Due::Now;
         match outcome {
-            Ok(lab) => {
+            Ok(mut lab) => {
+                let warning = lab.warning.take();
                 self.lab = Some(lab);
                 self.act(Action::Opened)?;
+                if let Some(warning) = warning {
+                    self.act(Action::Replied(Err(warning)))?;
+                }
                 self.lesson()
             }
             Err(why) => self.lost(why),
@@ -146,19 +179,51 @@ fn begin(
     opening: u64,
     mail: &UnboundedSender<Mail>,
 ) -> Result<Lab, String> {
-    let Entrance { socket, inside, lines } = host.ask(&Request::Open(lab.id.clone()))?;
-    let reach =
-        |e: io::Error| format!("the lab's world does not answer at {}: {e}", socket.display());
-    let client = Client::connect(&socket).map_err(reach)?;
-    watch(&client, opening, mail.clone()).map_err(reach)?;
-    let stage = Live::connect(&socket, "check").map_err(reach)?.through(lines);
-    let (told, progress) = (mail.clone(), Progress::open(&progress::folder(), &lab.id));
-    let changed = move || drop(told.send(Mail::Lesson(opening)));
-    Ok(Lab {
-        client,
-        session: Session::open(Arc::clone(lab), Arc::new(stage), progress, changed),
-        inside,
-    })
+    let (mut opened, stage) = connect(host, &lab.id, opening, mail)?;
+    let (mail, progress) = (mail.clone(), Progress::open(&progress::folder(), &lab.id));
+    let changed = move || drop(mail.send(Mail::Lesson(opening)));
+    opened.session = Some(Session::open(Arc::clone(lab), Arc::new(stage), progress, changed));
+    Ok(opened)
+}
+
+/// Opens the playground's world, and sets it up on the first visit. If the setup fails, the world
+/// still opens, so that the user can inspect or reset it.
+fn begin_playground(
+    host: &Host,
+    opening: u64,
+    mail: &UnboundedSender<Mail>,
+) -> Result<Lab, String> {
+    let (mut opened, stage) = connect(host, playground::ID, opening, mail)?;
+    let failure = match stage.shell(PLAYGROUND_SETUP, SETUP_LIMIT) {
+        Ok(ran) if ran.status == 0 => None,
+        Ok(ran) => Some(ran.output),
+        Err(why) => Some(why),
+    };
+    opened.warning = failure.map(|output| {
+        let last_line = output.trim_end().lines().next_back().unwrap_or_default();
+        Message::new("playground-setup-failed").with("why", last_line).to_string()
+    });
+    Ok(opened)
+}
+
+/// Opens the world of the lab `id` and starts watching it. The result has no session yet.
+fn connect(
+    host: &Host,
+    id: &str,
+    opening: u64,
+    mail: &UnboundedSender<Mail>,
+) -> Result<(Lab, Live), String> {
+    let Entrance { socket, inside, lines } = host.ask(&Request::Open(id.into()))?;
+    let unreachable = |error: io::Error| {
+        Message::new("screen-world-unreachable")
+            .with("socket", socket.display())
+            .with("why", error)
+            .to_string()
+    };
+    let client = Client::connect(&socket).map_err(unreachable)?;
+    watch(&client, opening, mail.clone()).map_err(unreachable)?;
+    let stage = Live::connect(&socket, "check").map_err(unreachable)?.through(lines);
+    Ok((Lab { client, session: None, warning: None, inside }, stage))
 }
 
 #[cfg(test)]

@@ -45,6 +45,8 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Option<Vec<Effect>> {
             time::go(ui, world, key.code);
             return Some(vec![]);
         }
+        // The playground has no script to advance.
+        _ if ui.playground.is_some() => return None,
         // Who goes on has not said yes.
         KeyCode::PageDown => ui.again = None,
         KeyCode::Char(' ') | KeyCode::Enter if typing.is_some() || ui.shell.begins(ui.now) => {}

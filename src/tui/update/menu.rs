@@ -42,7 +42,7 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
         return vec![];
     }
     let sure = again.filter(|_| key.code == KeyCode::Enter).map(|(verb, ..)| verb);
-    let Some(verb) = sure.or_else(|| keys::find(Where::Menu, key)) else {
+    let Some(verb) = sure.or_else(|| find(ui, key)) else {
         ui.left = ui.moment.take();
         return vec![];
     };
@@ -61,6 +61,11 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
         _ => return once(ui, world, verb, sure.is_some()),
     }
     vec![]
+}
+
+/// Returns the verb that `key` stands for after Esc, if that verb is available.
+pub fn find(ui: &Ui, key: KeyEvent) -> Option<Verb> {
+    keys::find(Where::Menu, key).filter(|verb| ui.supports(*verb))
 }
 
 /// A verb that only looks: the moment of the past stays.
@@ -98,7 +103,11 @@ fn once(ui: &mut Ui, world: &World, verb: Verb, sure: bool) -> Vec<Effect> {
 /// Says what it costs, and waits for Enter.
 pub fn ask_again(ui: &mut Ui, verb: Verb, blanks: &[(&str, FluentValue<'_>)]) {
     ui.lent = true;
-    ui.again = Some((verb, ui.texts.with(&format!("again-{}", verb.name()), blanks), ui.now));
+    let id = match verb {
+        Verb::Reset if ui.playground.is_some() => "playground-confirm-reset".into(),
+        _ => format!("again-{}", verb.name()),
+    };
+    ui.again = Some((verb, ui.texts.with(&id, blanks), ui.now));
 }
 
 fn choose(ui: &mut Ui, world: &World, key: KeyEvent) {
@@ -125,7 +134,10 @@ pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
             let text = ui.tr("next-not-yet");
             ui.tell(Paint::Bright, text);
         }
-        Verb::Turn => ui.turned += 1,
+        Verb::Turn => match &mut ui.playground {
+            Some(playground) => playground.switch(world),
+            None => ui.turned += 1,
+        },
         Verb::Share => {
             // A lecture is for all who heard it; of what one does alone, no more than what one asks about.
             let how_much = ui.hall.as_ref().map(|_| "--whole".to_owned());

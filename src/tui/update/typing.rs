@@ -126,7 +126,7 @@ fn page_of(rows: u16) -> isize {
 /// to do now, the whole of it is laid over the picture until one has read it.
 fn scroll(ui: &mut Ui, world: &World, down: bool) {
     let layout = ui.layout(world);
-    if ui.page.is_none() && (ui.is_narrow() || ui.whole != Whole::None) {
+    if ui.page.is_none() && (ui.is_narrow() || layout.guide.is_empty()) {
         return if down && ui.whole == Whole::None {
             open(ui, Page::Guide)
         };

@@ -62,18 +62,24 @@ fn nothing(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
 fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let ui = scene.ui;
     let width = usize::from(area.width).saturating_sub(2);
-    let about = ui.cards.get(ui.card).map_or("", |card| card.lab.about.get(ui.texts.lang()));
+    let (lang, playground) = (ui.texts.lang(), scene.tr("playground-about"));
+    let about = match ui.cards.get(ui.card) {
+        Some(card) => card.lab.about.get(lang),
+        None if ui.lists_playground() => &playground,
+        None => "",
+    };
+    let entries = ui.cards.len() + usize::from(ui.lists_playground());
     let mut about = markdown(about, &ui.theme, width);
     // The labs first; of what one is about as many paragraphs as there is room for.
-    let left = usize::from(area.height).saturating_sub(ui.cards.len() + 2).max(4);
+    let left = usize::from(area.height).saturating_sub(entries + 2).max(4);
     if about.len() > left {
         about.truncate(about[..=left].iter().rposition(|line| line.width() == 0).unwrap_or(left));
     }
     let room = usize::from(area.height).saturating_sub(about.len() + 2).max(1);
-    let first = ui.card.saturating_sub(room / 2).min(ui.cards.len().saturating_sub(room));
+    let first = ui.card.saturating_sub(room / 2).min(entries.saturating_sub(room));
     let mut y = area.y;
-    for (i, card) in ui.cards.iter().enumerate().skip(first).take(room) {
-        put_line(buffer, area, y, &row(scene, card, i == ui.card, area.width.into()));
+    for i in (first..entries).take(room) {
+        put_line(buffer, area, y, &row(scene, ui.cards.get(i), i == ui.card, area.width.into()));
         y += 1;
     }
     let below = Rect { x: area.x + 1, width: area.width.saturating_sub(1), ..area };
@@ -83,20 +89,21 @@ fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
 }
 
 /// A lab: its title, and a place for each step that fills.
-fn row(scene: &Scene<'_>, card: &Card, chosen: bool, width: usize) -> Line<'static> {
-    let steps = card.lab.steps.len();
+fn row(scene: &Scene<'_>, card: Option<&Card>, chosen: bool, width: usize) -> Line<'static> {
     let paint = |ink| if chosen { scene.on(ink, Paint::Raised) } else { scene.of(ink) };
     let bold = if chosen { Modifier::BOLD } else { Modifier::empty() };
-    let title = left(card.lab.title.get(scene.ui.texts.lang()), width.saturating_sub(21));
-    let places = "✓".repeat(card.done) + &"⋅".repeat(steps.saturating_sub(card.done));
     let ink = if chosen { Paint::Bright } else { Paint::Text };
+    let title = card.map_or_else(
+        || scene.tr("playground-entry"),
+        |card| card.lab.title.get(scene.ui.texts.lang()).to_owned(),
+    );
+    let (done, steps) = card.map_or((0, 0), |card| (card.done, card.lab.steps.len()));
+    let marks = "✓".repeat(done) + &"⋅".repeat(steps.saturating_sub(done));
+    let count = if card.is_some() { format!("{done:>3}/{steps:<2} ") } else { " ".repeat(7) };
     Line::from(vec![
         Span::styled(if chosen { " ▸ " } else { "   " }, paint(Paint::Good)),
-        Span::styled(title, paint(ink).add_modifier(bold)),
-        Span::styled(
-            left(&places, 11),
-            paint(if card.done > 0 { Paint::Good } else { Paint::Dim }),
-        ),
-        Span::styled(format!("{:>3}/{steps:<2} ", card.done), paint(Paint::Dim)),
+        Span::styled(left(&title, width.saturating_sub(21)), paint(ink).add_modifier(bold)),
+        Span::styled(left(&marks, 11), paint(if done > 0 { Paint::Good } else { Paint::Dim })),
+        Span::styled(count, paint(Paint::Dim)),
     ])
 }
