@@ -23,7 +23,7 @@ use crate::world::state_folder;
 /// Show a lab live in a lecture hall.
 #[derive(Parser)]
 #[command(name = "terrarium demo")]
-struct Args {
+pub(super) struct Args {
     /// Words of the lab's name or title: `terrarium lab list` shows them.
     lab: Vec<String>,
     /// Begin at this step: its number, or words of its title.
@@ -54,8 +54,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
 
 fn start(args: &Args) -> Result<Infallible, (String, u8)> {
     let course = Course::of_environment().map_err(|bad| (bad.to_string(), 4))?;
-    let home = state_folder::folder()
-        .ok_or_else(|| ("set HOME or XDG_STATE_HOME to a full path".to_owned(), 3))?;
+    let home = state_folder::folder().ok_or_else(|| (texts().get("demo-no-home"), 3))?;
     let demo = home.join("demo");
     let lectures =
         || world_folder::of_lectures().unwrap_or_default().into_iter().filter(Place::is_running);

@@ -16,7 +16,7 @@ use crate::tui::{Demo, Gone, run, run_playground, shared_moment};
 /// Open the screen: the labs, and the world under glass.
 #[derive(Parser)]
 #[command(name = "terrarium screen")]
-struct Args {
+pub(super) struct Args {
     /// Where this machine refuses namespaces: run Raft labs on the machine itself, on addresses of their own.
     #[arg(long)]
     loopback: bool,
@@ -72,7 +72,7 @@ pub fn main(words: &[OsString]) -> ExitCode {
 /// Open the playground: five Raft nodes, a union and a replicated volume, with a shell and no steps.
 #[derive(Parser)]
 #[command(name = "terrarium playground")]
-struct PlaygroundArgs {
+pub(super) struct PlaygroundArgs {
     /// Delete everything that was saved in the playground, and set it up again.
     #[arg(long)]
     reset: bool,
@@ -98,11 +98,7 @@ fn exit_code(verb: &str, outcome: std::io::Result<Gone>) -> ExitCode {
 pub(super) fn replay(verb: &str, path: &Path) -> ExitCode {
     match shared_moment::run(path) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(why) => super::fail(
-            verb,
-            &format!("{}: {}", path.display(), super::texts().of_english(&why.to_string())),
-            2,
-        ),
+        Err(why) => super::fail(verb, &format!("{}: {why}", path.display()), 2),
     }
 }
 

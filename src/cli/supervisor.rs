@@ -25,6 +25,7 @@ use nix::sys::signalfd::{SfdFlags, SignalFd};
 use nix::sys::termios::tcgetattr;
 use nix::unistd::Pid;
 
+use super::doctor::explain;
 use super::fail;
 use crate::i18n::Message;
 use crate::lab::Course;
@@ -87,7 +88,7 @@ impl Outer {
                 return Ok(u8::try_from(code).unwrap_or(5));
             }
             enter::give_back(terminal.as_ref(), true);
-            eprintln!("terrarium: the screen ended with {status}; your worlds are as they were");
+            eprintln!("terrarium: {}", Message::new("screen-crashed").with("status", status));
             if begun.elapsed() < TOO_SOON {
                 return Ok(5);
             }
@@ -129,6 +130,8 @@ impl Outer {
     }
 
     fn answer(&mut self, request: Request) -> Reply {
+        // The user may have switched languages on the screen.
+        crate::i18n::switch_to(Settings::load().texts());
         let done = match request {
             Request::Open(lab) => self.open(&lab),
             Request::Reset(lab) => self.reset(&lab).map(|()| Entrance::default()),
@@ -157,7 +160,7 @@ impl Outer {
                 Settings::load().texts().with("open-elsewhere", &blanks),
             ));
         }
-        let lock = place.claim()?;
+        let lock = place.claim().map_err(explain)?;
         let spec = launch::Spec { place, seed: rand::random(), work: None, see: Vec::new() };
         let (opened, entrance) = self.open_world(lab, &spec)?;
         self.worlds.insert(lab.into(), Held { opened, _lock: lock, entrance: entrance.clone() });
@@ -181,15 +184,21 @@ impl Outer {
         };
         let course = Course::of_environment().unwrap_or_default();
         let needs_nodes_only = course.lab(lab).is_some_and(|lab| lab.stage.nodes > 0);
-        let Some(reason) = probe::namespaces_refused() else { return Err(refused) };
+        let Some(reason) = probe::namespaces_refused() else { return Err(explain(refused)) };
         if !(needs_nodes_only && self.loopback) {
-            let else_ = if needs_nodes_only { ", or `terrarium screen --loopback`" } else { "" };
-            return Err(Error::new("no namespaces here", format!("try `terrarium doctor`{else_}")));
+            if !needs_nodes_only {
+                return Err(explain(refused));
+            }
+            let advice = Message::new("screen-try-loopback");
+            return Err(Error::new(
+                Message::new("screen-no-namespaces").to_string(),
+                advice.to_string(),
+            ));
         }
         let loopback = machines::free_loopback()?;
         let opened = launch::open_on_host(spec, &loopback)?;
         let inside = inside_host(exe, &socket, &loopback, &reason);
-        let refusal = "echo 'this lab runs on the machine itself, where no line of a lab file is run'; exit 125";
+        let refusal = "echo 'commands from lab files are not run outside a sandbox'; exit 125";
         Ok((
             opened,
             Entrance { socket, inside, lines: ["sh", "-c", refusal].map(OsString::from).into() },

@@ -29,10 +29,9 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
         What::Command { text, by, refused: None } => {
             (Paint::Bright, say("ev-command", &[("text", text), ("by", by)]))
         }
-        What::Command { text, by, refused: Some(why) } => (
-            Paint::Bad,
-            say("ev-refused", &[("text", text), ("by", by), ("why", &texts.of_english(why))]),
-        ),
+        What::Command { text, by, refused: Some(why) } => {
+            (Paint::Bad, say("ev-refused", &[("text", text), ("by", by), ("why", why)]))
+        }
         What::Typed { line, status: 0, .. } => (Paint::Bright, line.clone()),
         What::Typed { line, status, .. } => (
             Paint::Bright,

@@ -74,13 +74,19 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     canvas.settle();
     super::node::draw(canvas, scene, "n5", place(4), &gone);
     canvas.put(place(5).x, place(5).y, &text("sign-term"), scene.of(Paint::Text));
+    canvas.put(place(5).x, place(5).y + 1, &text("sign-term-rest"), scene.of(Paint::Text));
     for term in 1..=5 {
         let x = place(5).x + 4 * u16::try_from(term - 1).unwrap_or(0);
         canvas.put(x, place(5).y + 2, &format!(" {term} "), cell(scene.theme, term, true, false));
     }
     messages(canvas, scene, Rect { y: area.y + 10, ..area });
     canvas.put(area.x, area.y + 18, &text("sign-lit"), scene.of(Paint::Text));
-    let end = canvas.put(area.x, area.y + 19, " ⋅✓ ", cell(scene.theme, TERM, true, false));
+    let end = canvas.put(
+        area.x,
+        area.y + 19,
+        &format!(" {TERM}✓ "),
+        cell(scene.theme, TERM, true, false),
+    );
     canvas.put(end + 1, area.y + 19, &text("sign-empty"), scene.of(Paint::Text));
 }
 

@@ -7,6 +7,7 @@
 mod lang;
 mod message;
 
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{LazyLock, OnceLock};
 
 use fluent_bundle::concurrent::FluentBundle;
@@ -36,6 +37,8 @@ static BUNDLES: [LazyLock<FluentBundle<FluentResource>>; 2] =
 
 /// The language that the user selected; see [`select`].
 static SELECTED: OnceLock<fn() -> Texts> = OnceLock::new();
+/// The index of the language set by [`switch_to`], or `usize::MAX`.
+static SWITCHED: AtomicUsize = AtomicUsize::new(usize::MAX);
 
 /// Sets how [`current`] finds the user's language. The function runs only when a message is needed.
 pub(crate) fn select(language: fn() -> Texts) {
@@ -44,7 +47,15 @@ pub(crate) fn select(language: fn() -> Texts) {
 
 /// Returns the messages in the user's language: the selected one, or else that of the locale.
 pub(crate) fn current() -> Texts {
-    SELECTED.get().map_or_else(Texts::of_environment, |language| language())
+    match SWITCHED.load(Ordering::Relaxed) {
+        index if index < LANGUAGES.len() => Texts(index),
+        _ => SELECTED.get().map_or_else(Texts::of_environment, |language| language()),
+    }
+}
+
+/// Makes [`current`] return `texts` from now on, because the user switched languages.
+pub(crate) fn switch_to(texts: Texts) {
+    SWITCHED.store(texts.0, Ordering::Relaxed);
 }
 
 /// The texts of one language, by its place among them.
@@ -129,6 +140,7 @@ impl Texts {
     }
 
     /// What the world said in English, in this language: the text `error-…` whose English words it is.
+    #[deprecated(note = "build a `Message` from an id instead")]
     pub fn of_english(&self, said: &str) -> String {
         let all =
             LANGUAGES[0].2.lines().filter(|_| self.0 > 0).filter_map(|line| line.split_once(" = "));
@@ -226,6 +238,7 @@ mod tests {
 
     /// What the world says in English is said in Chinese; and the words that are waited for are those in its source.
     #[test]
+    #[allow(deprecated)]
     fn the_world_is_translated() {
         let said = "n2 is not running; start it with `lab start n2`";
         assert_eq!(Texts::new("zh-CN").of_english(said), "n2 未运行；可用 `lab start n2` 启动");

@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
+use crate::i18n::Message;
 use crate::world::wire::{read_frame, write_frame};
 
 /// What the screen asks for.
@@ -52,6 +53,8 @@ impl Host {
     pub fn ask(&self, request: &Request) -> Reply {
         let mut line = self.0.lock();
         let asked = write_frame(&mut *line, request).and_then(|()| read_frame(&mut *line));
-        asked.unwrap_or_else(|e| Err(format!("the supervisor does not answer: {e}")))
+        asked.unwrap_or_else(|e| {
+            Err(Message::new("screen-no-supervisor").with("why", e).to_string())
+        })
     }
 }

@@ -17,6 +17,8 @@ use nix::pty::{Winsize, openpty};
 use nix::sys::signal::{SigHandler, Signal, kill, signal};
 use nix::unistd::{Pid, setsid, tcgetpgrp};
 
+use crate::i18n::Message;
+
 /// Names of programs that wait for the person: leaving them loses nothing.
 const SHELLS: [&str; 9] =
     ["sh", "bash", "dash", "zsh", "fish", "ash", "busybox", "ksh", "terrarium"];
@@ -43,10 +45,9 @@ impl Pty {
         (columns, rows): (u16, u16),
         mut out: impl FnMut(Output) -> bool + Send + 'static,
     ) -> Result<Self, String> {
-        let fail = |e: &dyn std::fmt::Display| format!("the shell could not be started: {e}");
-        let pair = openpty(&size(columns, rows), None).map_err(|e| fail(&e))?;
-        let child = run(&argv, &pair.master, pair.slave).map_err(|e| fail(&e))?;
-        let end = || pair.master.try_clone().map(File::from).map_err(|e| fail(&e));
+        let pair = openpty(&size(columns, rows), None).map_err(cannot_start)?;
+        let child = run(&argv, &pair.master, pair.slave).map_err(cannot_start)?;
+        let end = || pair.master.try_clone().map(File::from).map_err(cannot_start);
         let (mut reader, mut writer) = (end()?, end()?);
         let (keys, typed) = channel::<Vec<u8>>();
         spawn("shell-out", move || {
@@ -153,5 +154,9 @@ fn size(columns: u16, rows: u16) -> Winsize {
 
 fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> Result<(), String> {
     let thread = std::thread::Builder::new().name(name.into()).spawn(work);
-    thread.map(drop).map_err(|e| format!("no thread for the shell: {e}"))
+    thread.map(drop).map_err(cannot_start)
+}
+
+fn cannot_start(error: impl std::fmt::Display) -> String {
+    Message::new("screen-no-shell").with("why", error).to_string()
 }

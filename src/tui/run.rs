@@ -375,6 +375,8 @@ impl Loop {
             Effect::Tell(lab) => self.telling = Some(lab),
             Effect::Suspend => return self.suspend(),
             Effect::Keep => {
+                crate::i18n::switch_to(self.ui.texts);
+                self.lab.iter().for_each(|lab| lab.client.set_language(self.ui.texts.lang()));
                 if let Err(error) = self.settings.try_keep(&self.ui.texts, &self.ui.theme) {
                     return self.act(Action::Replied(Err(self.settings.warning(&error))));
                 }

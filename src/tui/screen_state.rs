@@ -326,7 +326,8 @@ impl Ui {
 
     /// Shows a line for a few seconds.
     pub fn tell(&mut self, paint: Paint, text: impl Into<String>) {
-        let text = text.into();
+        // The notice is wrapped as one paragraph.
+        let text = text.into().replace('\n', " ");
         let until = self.now + NOTICE * columns(&text).max(60) as u64;
         self.notice = Some(Notice { text, paint, until });
     }

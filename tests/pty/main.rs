@@ -20,11 +20,11 @@ fn it_starts_and_leaves() {
 #[test]
 fn it_survives_any_size() {
     let mut session = Session::start(&["screen"]);
-    session.sees("0/10").types("\r").sees("keys for the screen");
+    session.sees("0/10").types("\r").sees("more keys");
     for (columns, rows) in [(250, 70), (1, 1), (59, 24), (2, 60), (300, 2), (1, 1)] {
         session.resize(columns, rows);
     }
-    session.resize(120, 40).sees("Log").sees("keys for the screen");
+    session.resize(120, 40).sees("Log").sees("more keys");
     session.types(LEADER).types("q").sees("0/10").types("q").ends(0);
 }
 

@@ -212,7 +212,7 @@ fn a_lecture_is_looked_at_again() {
         .types("q")
         .sees("left");
     session.types(&format!("clear; {PROGRAM} demo --from terrarium-1.moment\r"));
-    session.sees("play, or stop").sees("# echo my own\nmy own").types("q").sees("$");
+    session.sees("play/pause").sees("# echo my own\nmy own").types("q").sees("$");
 }
 
 /// Begins a command on a machine that refuses namespaces: here that is one below such a limit.
@@ -227,12 +227,12 @@ fn where_namespaces_are_refused(session: &mut Session, command: &str) {
 fn without_a_world_there_is_no_lab() {
     let mut session = shell_in_a_folder();
     where_namespaces_are_refused(&mut session, "screen");
-    session.sees("0/10").types("\r").sees("no namespaces here").types("q").sees("$");
+    session.sees("0/10").types("\r").sees("namespaces are unavailable").types("q").sees("$");
     let mut session = shell_in_a_folder();
     where_namespaces_are_refused(&mut session, "screen --loopback");
     session.sees("0/10").types("\r").sees("leads term").types(LEADER).types("q").sees("0/10");
     session.types("j\r").sees("leads term").types(LEADER).types("q").sees("0/10");
-    session.types("j\r").sees("no namespaces here");
+    session.types("j\r").sees("namespaces");
 }
 
 #[test]

@@ -143,7 +143,7 @@ fn the_lecturer_has_notes() {
     });
     assert_snapshot!("notes", all + &read(&progress));
     progress.note("kill", |record| record.typed = [1].into());
-    assert!(!read(&progress).contains("The key types"), "what was left out is not made up for");
+    assert!(!read(&progress).contains("PgDn will type"), "what was left out is not made up for");
 }
 
 /// A picture that lingers does not tell who leads next; who has gone back sees it.
@@ -313,14 +313,14 @@ fn the_shell_is_made_free() {
     let mut stage = hall();
     stage.shell("# \x1b]133;B\x07sleep 9\r\n\x1b]133;C;1  sleep 9\x07").press("<pgdn><pgdn>");
     assert_eq!(after(&mut stage, 3), "");
-    assert!(stage.draw().contains("Ctrl-C ends what runs"));
+    assert!(stage.draw().contains("Ctrl-C stops it"));
     stage.shell("\x1b]133;D;0;/\x07# \x1b]133;B\x07").effects.clear();
     stage.lesson(|_| {});
     assert_eq!(after(&mut stage, 30), "", "what came of it can be read");
     assert_eq!(after(stage.press("<pgdn>"), 30), "lab kill n1\r");
     after(&mut stage, 1);
     stage.act(Action::ShellEnded).effects.clear();
-    assert!(stage.draw().contains("PgDn a new shell"));
+    assert!(stage.draw().contains("PgDn start a new shell"));
     assert!(matches!(stage.press("<pgdn>").effects[..], [Effect::Shell(..)]));
 }
 
@@ -350,16 +350,16 @@ fn nobody_is_stuck() {
         let [saw, hoped, look] = ["x"; 3].map(Message::new);
         view.probes.fill(Probe::Found(CheckResult { passed: false, saw, hoped, look }));
     });
-    assert!(stage.draw().contains("PgDn begin this step anew"));
+    assert!(stage.draw().contains("PgDn restart this step"));
     after(&mut stage, 1);
     assert_eq!(stage.press("<pgdn>").effects, []);
-    assert!(stage.draw().contains("Press PgDn: begin this step anew"));
+    assert!(stage.draw().contains("Press PgDn: restart this step"));
     after(&mut stage, 1);
     assert_eq!(stage.press("<enter> ").effects, [], "a key of the shell throws nothing away");
     after(&mut stage, 1);
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Undo)]);
     // The second time it is left.
-    assert!(stage.draw().contains("PgDn leave this step out"));
+    assert!(stage.draw().contains("PgDn skip this step"));
     stage.effects.clear();
     stage.lesson(|view| view.mistake = Some(Message::new("x")));
     after(&mut stage, 1);
@@ -379,7 +379,7 @@ fn a_check_tells_the_answer() {
         kept.truths.insert("notice".into(), truth);
     });
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Answer("notice".into(), "timer".into()))]);
-    assert!(!stage.answered("timer").draw().contains("begin this step anew"));
+    assert!(!stage.answered("timer").draw().contains("restart this step"));
 }
 
 /// What a command brings about is waited for, and not found missing meanwhile.
@@ -412,7 +412,7 @@ fn the_last_row_is_right() {
         stage.draw().lines().last().unwrap_or_default().to_owned()
     };
     assert!(led_by(&mut stage, &leader).contains(&format!("PgDn lab kill {leader}")));
-    assert!(led_by(&mut stage, "n2").contains("PgDn begin this step anew"));
+    assert!(led_by(&mut stage, "n2").contains("PgDn restart this step"));
     stage.world.frozen = true;
     stage.shell("# \x1b]133;B\x07less f\r\n\x1b]133;C\x07\x1b[?1049h");
     let row = stage.draw().lines().last().unwrap_or_default().to_owned();
@@ -458,7 +458,7 @@ fn the_script_goes_on() {
     assert!(stage.draw().contains("That was the last step"), "and nobody is thrown out");
     assert_eq!(stage.press("<pgdn>").effects, [], "not by one key too many either");
     assert_eq!(after(&mut stage, 1), "");
-    assert!(stage.draw().contains("PgDn the next lab: "));
+    assert!(stage.draw().contains("PgDn next lab: "));
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Open("safety".into())]);
     stage.effects.clear();
     let later = stage.ui.now + 1_000_000;

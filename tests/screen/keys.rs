@@ -106,7 +106,7 @@ fn what_costs_something_is_asked() {
         assert_eq!(Stage::lab("en", 80, 24).press(&format!("<esc>{word}")).typed(), word);
     }
     let mut stage = Stage::lab("en", 80, 24);
-    assert!(stage.press("<esc>u").draw().contains("lost   Esc the shell"));
+    assert!(stage.press("<esc>u").draw().contains("work in it   Esc back to shell"));
     let later = stage.ui.now + 2_000_000;
     assert_eq!(
         stage.act(Action::Time(later)).press("pwd").typed(),
@@ -121,7 +121,7 @@ fn a_running_program_is_not_lost() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.press("<esc>q");
     assert_eq!(stage.effects, [Effect::Leave { sure: false }]);
-    assert!(stage.act(Action::Busy("vim".into())).draw().contains("vim, which still runs"));
+    assert!(stage.act(Action::Busy("vim".into())).draw().contains("vim, which is still running"));
     stage.effects.clear();
     stage.press("<enter>");
     assert_eq!(stage.effects, [Effect::Leave { sure: true }]);
@@ -283,7 +283,7 @@ fn tab_goes_on() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.answered("timer").lesson(|view| view.phase = Phase::Passed);
     stage.lesson(|view| view.at = 0);
-    assert!(stage.draw().contains("(next step; set up anew, without what you made)   Tab"));
+    assert!(stage.draw().contains("(next step; it starts from a fresh setup)   Tab"));
     stage.effects.clear();
     stage.press("<tab>");
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Next)]);
@@ -293,9 +293,9 @@ fn tab_goes_on() {
 #[test]
 fn one_pane_has_the_whole_screen() {
     let mut stage = Stage::lab("en", 80, 24);
-    assert!(stage.press("<esc>z").draw().contains("Esc z picture alone"));
+    assert!(stage.press("<esc>z").draw().contains("Esc z diagram only"));
     let picture = stage.press("<esc>z").draw();
-    assert!(picture.contains("Esc z everything again") && !picture.contains("Tab"), "{picture}");
+    assert!(picture.contains("Esc z all panes") && !picture.contains("Tab"), "{picture}");
     assert!(stage.press("<tab>").draw().contains("root@server1"));
 }
 

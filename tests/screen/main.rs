@@ -3,6 +3,7 @@
 
 mod hall;
 mod keys;
+mod messages;
 mod moments;
 mod past;
 mod playground;
@@ -118,7 +119,7 @@ fn colours_tell() {
     assert_eq!(stage.grounds("n1 CANDIDATE"), ground(Paint::Lit(6)));
     assert_eq!(stage.grounds("votes  n1"), ground(Paint::Dark(6)));
     assert_eq!(stage.grounds("✓ yes"), ground(Paint::Good));
-    assert_eq!(stage.grounds("✗ no "), ground(Paint::Refused));
+    assert_eq!(stage.grounds("✗ no ")[..1], ground(Paint::Refused));
 }
 
 /// Storage in the language of Raft's picture: servers that meet, files on their bricks, a write on its way, layers, containers.
@@ -166,15 +167,11 @@ fn held_messages_make_room() {
 fn an_open_question_is_not_answered() {
     let mut stage = Stage::storage(&storage::brick_down(), Picture::Volume, "en", 120, 40);
     let says = |stage: &Stage, text| stage.draw().contains(text);
-    assert!(
-        says(&stage, "The brick on server2 does not run.") && says(&stage, "with 2 of 3 copies")
-    );
+    assert!(says(&stage, "The brick on server2 is down.") && says(&stage, "with 2 of 3 copies"));
     let asks =
         Stage::lab("en", 120, 40).ui.lesson.expect("a lab is open").lab.steps[2].predict.clone();
     stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[2].predict = asks);
-    assert!(
-        says(&stage, "The brick on server2 does not run.") && !says(&stage, "with 2 of 3 copies")
-    );
+    assert!(says(&stage, "The brick on server2 is down.") && !says(&stage, "with 2 of 3 copies"));
 }
 
 /// With what a step was prepared is not shown as written in it.

@@ -29,7 +29,7 @@ fn the_arrows_move_in_time() {
     let last = seen(stage.press("<esc><left>")).expect("a message");
     assert!(seen(stage.press("<left>")).expect("the one before") < last);
     assert_eq!(seen(stage.press("<right>")), Some(last));
-    assert!(stage.press("<up><up><up><up>").draw().contains("one message"));
+    assert!(stage.press("<up><up><up><up>").draw().contains("by message"));
     assert_ne!(stage.draw(), today);
     assert_eq!(
         seen(stage.press("<right><right><right><right><right><right><right><right>")),
@@ -138,7 +138,7 @@ fn a_refusal_shows_both_logs() {
 #[test]
 fn a_decision_is_played_again() {
     let mut stage = Stage::lab("en", 120, 40);
-    assert!(stage.press("<esc>t").draw().contains("no such moment before this"));
+    assert!(stage.press("<esc>t").draw().contains("no earlier moment"));
     stage.world = Default::default();
     stage.act(Action::Snapshot);
     for event in super::moments::partition().events {
@@ -146,7 +146,7 @@ fn a_decision_is_played_again() {
         stage.act(Action::Time(event.at)).act(Action::Event(Arc::new(event)));
     }
     let decided = |stage: &Stage| {
-        stage.draw().lines().find_map(|line| Some(line.split_once("Decided: ")?.1.to_owned()))
+        stage.draw().lines().find_map(|line| Some(line.split_once("Key moment: ")?.1.to_owned()))
     };
     let mut played = |keys: &str| {
         let now = stage.press(keys).ui.now;
@@ -158,7 +158,7 @@ fn a_decision_is_played_again() {
     let last = played("<esc>t");
     assert_eq!(played("t"), last, "again");
     let before = played("<pgup>t");
-    assert!(last.contains("It leads term 2") && before.contains("SET fig 4"), "{last} {before}");
+    assert!(last.contains("and leads term 2") && before.contains("SET fig 4"), "{last} {before}");
     assert!(
         decided(stage.press("<pgdn>")).is_some_and(|next| next == last),
         "a page is a decision"
@@ -230,13 +230,13 @@ fn one_decision_is_told() {
     }
     stage.press("<esc>");
     for decided in [
-        "n5 refuses: n4 asks for a term that is over.",
+        "n5 refuses n4: the requested term is already over.",
         "n1 removes SET frost 376, which conflicts with the leader's log.",
         "SET fig 3 is committed together with the no-op of term 3.",
-        "n4 is no candidate any more: n2 has won term 3.",
+        "n4 is no longer a candidate: n2 has won term 3.",
     ] {
         let seen = stage.press("<pgup>").draw();
-        assert!(seen.contains(&format!("Decided: {decided}")), "{decided}\n{seen}");
+        assert!(seen.contains(&format!("Key moment: {decided}")), "{decided}\n{seen}");
         let page = stage.press("y").draw();
         assert!(
             page.contains(&format!("Why? The chain of causes  {decided}")),
@@ -299,7 +299,7 @@ fn a_decision_can_be_read() {
             }
         }
         let (decided, now) =
-            ("Decided: n3 has a majority of the votes. It leads term 2.", stage.ui.now);
+            ("Key moment: n3 wins a majority and leads term 2.", stage.ui.now);
         assert_eq!(stage.act(Action::Time(now + 1_900_000)).draw().contains(decided), lingers);
         assert_eq!(stage.press("x").typed(), "x");
         assert!(!stage.draw().contains(decided));
@@ -322,7 +322,7 @@ fn what_is_seen_is_explained() {
         stage.act(Action::Time(event.at)).act(Action::Event(Arc::new(event)));
     }
     let page = stage.press("<esc>y").draw();
-    assert!(page.contains("Why? The chain of causes  n1 has a majority"), "{page}");
+    assert!(page.contains("Why? The chain of causes  n1 wins a majority"), "{page}");
     assert!(
         stage.press("<esc><esc>2y").draw().contains("candidate in term 2"),
         "that node is asked about"
@@ -579,10 +579,10 @@ fn a_majority_is_a_cause() {
     does(&mut story, "kill n3", vec![("n3", kills())]);
     // A vote that was refused before is not asked about any more.
     let done = ["lab kill n2", "lab cut n1", "lab kill n3"];
-    in_order(&why(&story), &[&done[..], &["n3     killed", "no more than 2 of 5"]].concat());
+    in_order(&why(&story), &[&done[..], &["n3     killed", "at most 2 of 5"]].concat());
     stands(&mut story, 2, "election_timeout");
     stands(&mut story, 3, "split");
-    in_order(&why(&story), &[&done[..], &["candidate in term 3", "no more than 2 of 5"]].concat());
+    in_order(&why(&story), &[&done[..], &["candidate in term 3", "at most 2 of 5"]].concat());
     does(&mut story, "heal", ways(&LinkRule::default()));
     stands(&mut story, 4, "split");
     story.message("n4", "n1", "RequestVote", "term 4", false).state(

@@ -93,7 +93,7 @@ fn freeze_why_rewind_and_presentation_mode_work_without_a_lab() {
     run(&mut stage, "/", "echo 1 > /mnt/gv0/a", 0);
     run(&mut stage, "/", "cat /mnt/gv0/a", 1);
     let why = stage.press("<esc>y").draw();
-    assert!(why.contains("Before that"), "a storage failure is not blamed on Raft:\n{why}");
+    assert!(why.contains("Earlier actions"), "a storage failure is not blamed on Raft:\n{why}");
     assert!(stage.press("<esc><esc><home>").ui.moment.is_some());
     assert!(stage.press("<esc><esc>P").ui.hall.is_some());
     stage.effects.clear();

@@ -23,7 +23,7 @@ fn a_long_guide_takes_the_columns_that_a_storage_diagram_can_spare() {
     stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[2].goal.set(Lang::En, &goal));
     let screen = stage.draw();
     assert!(screen.contains("end.") && !screen.contains("PgDn"), "{screen}");
-    assert!(screen.contains("etc/hostname") && screen.contains("✗ removed"), "{screen}");
+    assert!(screen.contains("etc/hostname") && screen.contains("✗ deleted"), "{screen}");
 }
 
 #[test]

@@ -8,13 +8,13 @@ length = { $n ->
 list-more = { $name },{" "}
 list-last = { $before } and { $last }
 usage = usage: { $usage }
-usage-UnknownArgument = `{ $arg }` is not expected here; `{ $name } --help` shows what is
-usage-InvalidSubcommand = there is no `{ $command }`; `{ $name } --help` shows what there is
-usage-InvalidValue = `{ $value }` does not fit { $arg }; possible are: { $valid }
-usage-ValueValidation = `{ $value }` does not fit { $arg }; `{ $name } --help` tells what does
-usage-no-value = { $arg } needs a value; `{ $name } --help` tells which
-usage-MissingRequiredArgument = missing: { $arg }
-usage-ArgumentConflict = { $arg } and { $other } exclude each other
+usage-UnknownArgument = unexpected argument `{ $arg }`; see `{ $name } --help`
+usage-InvalidSubcommand = unknown command `{ $command }`; see `{ $name } --help`
+usage-InvalidValue = invalid value `{ $value }` for { $arg }; possible values: { $valid }
+usage-ValueValidation = invalid value `{ $value }` for { $arg }; see `{ $name } --help`
+usage-no-value = { $arg } needs a value; see `{ $name } --help`
+usage-MissingRequiredArgument = missing required argument: { $arg }
+usage-ArgumentConflict = { $arg } cannot be used with { $other }
 
 # Files
 file-io = { $path }: { $why }

@@ -2,39 +2,39 @@
 
 app-title = Terrarium
 app-tagline = a distributed system under glass
-list-empty = Reading the labs
-list-failed = Cannot be read
+list-empty = Loading the labs
+list-failed = These labs could not be loaded:
 opening = Opening the lab's world
 too-small = The terminal is { $size }; at least 60x20 is needed.
-more = { $n } more rows
+more = { $n } more lines
 more-names = { $n ->
     [one] 1 more name
    *[other] { $n } more names
 }
-world-ended = The lab's world has ended. Open the lab again.
+world-ended = The lab's world has stopped. Open the lab again.
 clock-full = full speed
 clock-slow = { $n } times slower
 clock-frozen = time is frozen
 
 # Panes
-pane-events = Story
+pane-events = Events
 
-guide-finished = That was the last step of this lab. Tab goes back to the list: there R writes your report.
-guide-finished-tell = That was the last step of this lab. Tab goes back to the list: there E lets you explain it in your own words, and R writes your report.
-guide-preparing = Setting the stage for this step
-guide-showing = Showing how it is done
-guide-stuck = This step cannot be prepared: { $why }
+guide-finished = You have finished this lab. Press Tab to return to the list, then R to generate your report.
+guide-finished-tell = You have finished this lab. Press Tab to return to the list, then E to explain it in your own words and R to generate your report.
+guide-preparing = Preparing this step
+guide-showing = Showing the solution
+guide-stuck = This step could not be prepared: { $why }
 question-missed = Not "{ $choice }".
 question-noted = Noted. { $then }
 page-why = Why? The chain of causes
 check-running = Checking
-check-missing = Wanted: { $text }
-check-saw = Now: { $text }
+check-missing = Expected: { $text }
+check-saw = Found: { $text }
 check-passed = Passed
-check-shown = Done, but shown to you: Esc u lets you do it yourself, for half its points
-check-failed = Not yet
+check-shown = You have seen the solution. Press Esc u to do the step yourself for half the points.
+check-failed = Not passed yet
 
-cluster-empty = No node runs yet. In the shell: lab nodes 3
+cluster-empty = No nodes are running. Start some with: lab nodes 3
 role-leader = leader
 role-candidate = candidate
 role-follower = follower
@@ -43,385 +43,385 @@ role-paused = paused
 
 events-empty = Nothing has happened yet.
 
-shell-ended = The shell has ended. Enter starts a new one.
+shell-ended = The shell has exited. Press Enter to start a new one.
 
 # Union, volume, containers
 who-what = { $who }: { $what }
-union-empty = Nothing is mounted as a union yet.
+union-empty = No union is mounted. A union merges directories, called branches.
 union-head = { $branches ->
-    [one] 1 branch is mounted as a folder.
-   *[other] { $branches } branches are mounted as one folder.
+    [one] The union has 1 branch.
+   *[other] The union merges { $branches } branches.
 }
-union-rest = The topmost branch that has a name gives it; the top is at the left.
-union-seen = what one sees
-union-gives = gives it
+union-rest = Each file comes from the topmost (leftmost) branch that has it.
+union-seen = merged view
+union-gives = visible
 union-merged = merged
 union-hidden = hidden
-union-removed = removed
-volume-volume = the volume { $volume }
-volume-mount-dead = was killed: { $volume } cannot be reached here
-volume-mount-paused = is paused: who reads { $volume } here has to wait
-volume-unmounted = is not mounted on this machine
+union-removed = deleted
+volume-volume = (volume { $volume })
+volume-mount-dead = is disconnected: its client for { $volume } has exited
+volume-mount-paused = is paused: access to { $volume } will block
+volume-unmounted = is not mounted on this server
 volume-brick = brick
-volume-brick-down = ✗ brick down
-volume-brick-paused = ✗ brick paused
-volume-created = { $volume } is created.
-volume-created-rest = Its bricks run after: gluster volume start { $volume }
+volume-brick-down = ✗ down
+volume-brick-paused = ✗ paused
+volume-created = { $volume } exists but is not started.
+volume-created-rest = Start its bricks with: gluster volume start { $volume }
 volume-stopped = { $volume } is stopped.
-volume-stopped-rest = Its bricks run again after: gluster volume start { $volume }
-volume-split = { $divided } have different versions of { $path }.
-volume-split-rest = That is a split-brain.
+volume-stopped-rest = Restart its bricks with: gluster volume start { $volume }
+volume-split = { $divided } disagree about { $path }.
+volume-split-rest = This is called split-brain.
 volume-heals = { $files ->
     [one] 1 file is
    *[other] { $files } files are
-} not up to date on { $whom }.
-volume-heals-rest = It is healed from a good copy.
-volume-whole = { $volume } is whole.
+} out of date on { $whom }.
+volume-heals-rest = Self-heal copies the data from a current replica.
+volume-whole = { $volume } is healthy.
 volume-whole-rest = Each file has { $all } copies.
-volume-spread = { $volume } runs.
-volume-spread-rest = Each file lies on one brick: the hash of its name says on which.
+volume-spread = { $volume } is running.
+volume-spread-rest = Each file is on one brick, chosen by the hash of its name.
 volume-down = { $bricks ->
-    [one] The brick on { $down } does not run.
-   *[other] The bricks on { $down } do not run.
+    [one] The brick on { $down } is down.
+   *[other] The bricks on { $down } are down.
 }
-volume-goes-on = Files can be read and written with { $up } of { $all } copies.
-volume-lacks = With { $up } of { $all } copies files can neither be read nor written.
-volume-lost = The files that lie there cannot be reached.
-volume-behind = { $whom } missed changes of { $files ->
+volume-goes-on = Reads and writes still work with { $up } of { $all } copies.
+volume-lacks = With { $up } of { $all } copies there is no quorum: reads and writes fail.
+volume-lost = The files stored there are unavailable.
+volume-behind = { $whom } missed changes to { $files ->
     [one] 1 file
    *[other] { $files } files
-}. The other copies remember it.
-volume-unknown = { $path } was written past the volume: no other brick gets it.
-volume-moved = Rebalance: { $files } files moved, { $scanned } seen
-volume-empty = No server of a volume runs yet.
-volume-split-why = No copy is the newer one: a person or a rule has to choose.
-copy-old = old
+}. The other bricks have recorded this.
+volume-unknown = { $path } was written directly to a brick, so it is not replicated.
+volume-moved = Rebalance: { $files } files moved, { $scanned } scanned
+volume-empty = No storage server is running yet.
+volume-split-why = Neither copy is known to be newer: you or a policy must choose one.
+copy-old = stale
 copy-split = split-brain
 copy-missing = missing
 copy-link = link
-copy-unknown = by hand
-container-empty = There is no container yet.
-container-brick = { $name } writes into a brick, not the volume: no other copy gets it.
+copy-unknown = unmanaged
+container-empty = There are no containers yet.
+container-brick = { $name } writes directly to a brick, so its files are not replicated.
 container-room = { $count ->
     [one] 1 container
    *[other] { $count } containers
 }, { $running } running.
-container-room-rest = Each has a root, processes and a host name of its own.
-container-sees = what it sees as /
+container-room-rest = Each has its own root directory, processes and host name.
+container-sees = its view of /
 container-stopped = stopped
 container-running = running
 container-starting = starting
 container-stopping = stopping
 container-frozen = frozen
-container-own = { $bytes } of its own
+container-own = has written { $bytes }
 container-old-root = started before its root was mounted
-container-other-root = writes into the root of { $other }
-container-old-mount = ✗ started before { $source } was mounted anew
-container-nothing = nothing of its own yet
-container-inside = somebody is in it: { $command }
-container-volume = the volume, by { $source }
+container-other-root = writes to the root of { $other }
+container-old-mount = ✗ started before { $source } was remounted
+container-nothing = has written nothing yet
+container-inside = running: { $command }
+container-volume = the volume, via { $source }
 container-wrong = a brick, not the volume: { $source }
-container-dead = ✗ the client of { $source } has ended
+container-dead = ✗ the client for { $source } has exited
 container-mount = { $source }
-pool-none = { $count } servers, and none knows another.
-pool-none-rest = They make no pool yet.
-pool-part = Alone: { $alone }.
-pool-part-rest = The others are one pool.
-pool-whole = { $count } servers are one pool.
-pool-whole-rest = There is no volume on them yet.
-pool-why = A volume is made of folders on the servers of one pool.
-pool-alone = knows nobody yet
-pool-knows = knows { $who }
-request-empty = The way of a write is shown here.
+pool-none = { $count } servers, not yet connected.
+pool-none-rest = They do not form a pool yet.
+pool-part = Not in the pool: { $alone }.
+pool-part-rest = The others form one pool.
+pool-whole = { $count } servers form one pool.
+pool-whole-rest = The pool has no volume yet.
+pool-why = A volume is built from bricks: directories on the servers of a pool.
+pool-alone = no peers yet
+pool-knows = peers: { $who }
+request-empty = Write to the volume to see the path of the request.
 request-head = { $what } { $path }
-request-rest = on its way down.
-request-done = has come to the disks.
-request-why = White is where it is now.
-does-vfs = the kernel takes it
-does-fuse = the kernel hands it out
-does-write-behind = gathers small writes
-does-dht = picks bricks by name
-does-afr = keeps copies the same
-does-client = speaks with the bricks
+request-rest = is passing through the layers.
+request-done = has reached the disks.
+request-why = The current layer is highlighted.
+does-vfs = kernel receives the call
+does-fuse = kernel calls the client
+does-write-behind = batches small writes
+does-dht = picks bricks by file name
+does-afr = keeps replicas identical
+does-client = talks to the bricks
 fop-INODELK = lock
 fop-ENTRYLK = lock
-fop-XATTROP = note
+fop-XATTROP = mark
 fop-WRITE = write
 fop-CREATE = create
 fop-MKDIR = create
-fop-STAT = look
-fop-LOOKUP = look
+fop-STAT = stat
+fop-LOOKUP = lookup
 way-write = write(2): { $size } bytes
 way-make = { $call }
-way-fuse = by /dev/fuse to the client
-way-buffered = kept; the program goes on
-way-sends = { $size } bytes go on
-way-cached = it is on { $subvolume }
+way-fuse = sent through /dev/fuse
+way-buffered = buffered; the program continues
+way-sends = passes on { $size } bytes
+way-cached = the file is on { $subvolume }
 way-hashed = { $hash }: { $subvolume }
 way-entrylk = locks the name
 way-inodelk = locks the file
-way-pre-op = to { $count } of { $of }, noted first
-way-copies = to { $count } of { $of } copies
-way-done = all copies have it
-way-missed = noted: { $who } missed it
-way-too-few = too few copies: not done
-way-refused = all copies refuse it
-way-post-op = notes the end, unlocks
-way-network = asks: { $fops }
-way-arrives = is asked: { $fops }
+way-pre-op = marks pending, sends to { $count } of { $of }
+way-copies = sends to { $count } of { $of } copies
+way-done = written to all copies
+way-missed = records that { $who } missed it
+way-too-few = failed: too few copies
+way-refused = failed on all copies
+way-post-op = clears the mark, unlocks
+way-network = sends: { $fops }
+way-arrives = receives: { $fops }
 way-disk = { $calls }
 ev-union-branches = { $because ->
-    [mount] { $at } is mounted
-   *[other] { $at } has other branches
+    [mount] { $at } was mounted
+   *[other] the branches of { $at } changed
 }
-ev-union-unmounted = { $at } is unmounted
-ev-union-placed = { $path } is made on branch { $branch } ({ $policy })
-ev-union-copied-up = { $path } is copied up from branch { $from } to { $to }, { $bytes }
-ev-union-whiteout-made = a whiteout hides { $path }, on branch { $branch }
-ev-union-whiteout-removed = the whiteout of { $path } is gone from branch { $branch }
-ev-union-made-opaque = { $path } is opaque on branch { $branch }
-ev-union-removed = { $path } is removed
-ev-union-renamed = { $from } is renamed to { $to } on branch { $branch }
-ev-union-changed-directly = a branch of { $at } was changed directly, past the union
+ev-union-unmounted = { $at } was unmounted
+ev-union-placed = { $path } was created on branch { $branch } ({ $policy })
+ev-union-copied-up = { $path } was copied up from branch { $from } to { $to }, { $bytes }
+ev-union-whiteout-made = a whiteout on branch { $branch } now hides { $path }
+ev-union-whiteout-removed = the whiteout for { $path } was removed from branch { $branch }
+ev-union-made-opaque = { $path } on branch { $branch } is now opaque: it hides the lower branches
+ev-union-removed = { $path } was deleted
+ev-union-renamed = { $from } was renamed to { $to } on branch { $branch }
+ev-union-changed-directly = a branch of { $at } was changed directly, bypassing the union
 ev-volume-volume = volume { $name }: { $status }, replica { $replica }
-ev-volume-deleted = volume { $volume } is deleted
-ev-volume-healed = heals { $path } ({ $kind }) from { $from } to { $to }, { $bytes }
+ev-volume-deleted = volume { $volume } was deleted
+ev-volume-healed = healed { $path } ({ $kind }) from { $from } to { $to }, { $bytes }
 ev-volume-split-brain = split-brain: { $path } ({ $kind })
-ev-volume-crawled = healed { $healed }, left { $left }
+ev-volume-crawled = self-heal: { $healed } healed, { $left } remaining
 ev-volume-placed = { $name } hashes to { $subvolume }
-ev-volume-moved = { $path } moves from { $from } to { $to }
-ev-volume-disconnected = the connection to { $brick } is lost
-ev-volume-task = Rebalance of { $volume }: { $files } files moved, { $seen } seen
-ev-container-created = made from { $template }, { $bytes }
-ev-container-attached = somebody entered it: { $command }
-ev-container-detached = a command in it has ended
-ev-container-destroyed = removed
+ev-volume-moved = { $path } moved from { $from } to { $to }
+ev-volume-disconnected = lost the connection to { $brick }
+ev-volume-task = rebalance of { $volume }: { $files } files moved, { $seen } scanned
+ev-container-created = created from the { $template } template, { $bytes }
+ev-container-attached = attached command started: { $command }
+ev-container-detached = attached command exited
+ev-container-destroyed = destroyed
 
-# Over the panes
-why-older = (earlier causes are not known)
-why-before = Before that, in this step:
-why-broken = Down, cut off or disturbed at that moment:
-why-majority = At that moment no more than { $most } of { $all } nodes ran and could hear each other. A majority is { $need }: without it nobody is elected, and nothing is committed.
+# The "why" page and themes
+why-older = (earlier causes are unknown)
+why-before = Earlier actions:
+why-broken = Faults in effect at that moment:
+why-majority = At that moment, at most { $most } of { $all } nodes were running and connected. Electing a leader or committing an entry requires a majority of { $need }.
 why-logs = Their logs at that moment:
 why-log-ends = ends with entry { $index } of term { $term }
-theme-dark = dark colours
-theme-light = light colours
+theme-dark = dark theme
+theme-light = light theme
 theme-contrast = high contrast
 
-# Keys, as the help tells them
+# Keys, as listed in the help
 where-list = In the list of labs
-where-typing = While you type, at an empty prompt
-where-menu = After Esc, one key for the screen
+where-typing = At an empty prompt
+where-menu = Press Esc, then one of these keys
 seconds-ago = { $n } s ago
 keys-arrows = Arrows
-verb-take = take the grey command
+verb-take = insert the suggested command
 verb-answer = answer the question
-verb-node = choose a node
-verb-help = all keys
-verb-lend = one key for the screen
-verb-page-down = read on in the guide
-verb-page-up = read back
-verb-shell-up = back in the shell
-verb-shell-down = and forward
-verb-check = check this step, or stop it
-verb-hint = a hint, a tenth of the points (then Enter)
+verb-node = select a node
+verb-help = list all keys
+verb-lend = prefix for the keys below
+verb-page-down = scroll the guide down
+verb-page-up = scroll the guide up
+verb-shell-up = scroll the shell up
+verb-shell-down = scroll the shell down
+verb-check = check this step, or cancel the check
+verb-hint = get a hint for 10% of the points (then Enter)
 verb-next = next step
-verb-undo = undo this step (then Enter)
-verb-reset = begin the lab anew (then Enter)
-verb-solve = show how it is done (then Enter)
-verb-freeze = freeze the world, or go on
-verb-zoom = shell alone; picture alone; all
-verb-turn = other panes
-verb-kill = kill it (kill -9)
-verb-start = start it
-verb-cut = cut it off
-verb-heal = heal its links, or all
-verb-why = why did that happen?
-verb-time = go back in time
-verb-decisive = what was decided, slowly
-verb-share = share this moment as a file (then Enter)
-verb-hall = for a lecture hall, and back
+verb-undo = restart this step (then Enter)
+verb-reset = restart the lab (then Enter)
+verb-solve = show the solution (then Enter)
+verb-freeze = freeze or resume time
+verb-zoom = zoom: shell, diagram, all panes
+verb-turn = switch panes
+verb-kill = kill the node (kill -9)
+verb-start = start the node
+verb-cut = disconnect the node
+verb-heal = reconnect the node, or all nodes
+verb-why = explain why that happened
+verb-time = rewind
+verb-decisive = replay the last key moment slowly
+verb-share = save this moment to a file (then Enter)
+verb-hall = turn presentation mode on or off
 verb-language = 中文
-verb-theme = colours
-verb-redraw = draw the screen anew
-verb-suspend = stop for a while (fg)
+verb-theme = change the theme
+verb-redraw = redraw the screen
+verb-suspend = suspend (resume with fg)
 verb-back = leave
 verb-open = open the lab
-verb-tell = explain it in my own words
-verb-report = write my report
+verb-tell = explain the lab in your own words
+verb-report = generate your report
 verb-up = up
 verb-down = down
 
-# The same, short, for the last row
-short-take = take the command
+# Short names of keys, for the bottom row
+short-take = insert command
 short-answer = answer
 short-help = help
-short-lend = keys for the screen
-short-own = all others belong to the program
-short-page-down = read on
+short-lend = more keys
+short-own = all other keys go to the program
+short-page-down = read more
 short-close = close
 short-check = check
 short-hint = hint (−10%)
 short-next = next step
-short-undo = undo
+short-undo = restart step
 short-freeze = freeze
-short-zoom = shell alone
-short-picture = picture alone
-short-turn = other panes
+short-zoom = shell only
+short-picture = diagram only
+short-turn = switch panes
 short-node = node
 short-kill = kill
 short-start = start
-short-cut = cut off
-short-heal = heal
-short-play = play, or stop
-short-decisive = what decided it
+short-cut = disconnect
+short-heal = reconnect
+short-play = play/pause
+short-decisive = key moment
 short-share = share
-short-go-on = go on
-short-tells = the answer
-short-tells-next = the next answer
-short-lab = the next lab: { $lab }
-short-asks = the next question
+short-go-on = continue
+short-tells = reveal the answer
+short-tells-next = reveal the next answer
+short-lab = next lab: { $lab }
+short-asks = next question
 short-keys = keys
-short-larger = larger letters: the last row cannot read this
-short-message = one message
-short-event = one event
-short-decision = one decision
+short-larger = enlarge the font for the back row
+short-message = by message
+short-event = by event
+short-decision = by key moment
 short-why = why?
-short-first = the beginning
+short-first = start
 short-back = leave
-short-shell = the shell
-short-whole = everything again
+short-shell = back to shell
+short-whole = all panes
 short-open = open
 short-tell = explain
 short-report = report
 short-down = down
 short-language = 中文
-short-theme = colours
+short-theme = theme
 
-# In the prompt, in grey
+# Suggestions at the prompt, and presentation mode
 offer-check = (check this step)
-offer-next = (next step; set up anew, without what you made)
+offer-next = (next step; it starts from a fresh setup)
 offer-next-on = (next step)
-offer-back = (this lab is done: back to the list)
-offer-answer = a digit answers the question
-offer-mend = see what is missing; Esc u begins this step anew
-offer-again = Esc u tries again
-offer-exit = exit leads back to the lab's own shell
-offer-exercise = your turn: type what the step asks for; Esc h: a hint
-offer-watch = Esc c: what is missing; Esc u: begin anew
-notes-starts = No demo runs yet. Start one in another terminal:
+offer-back = (lab finished: back to the list)
+offer-answer = press a digit to answer the question
+offer-mend = see the guide for what is missing; Esc u restarts this step
+offer-again = press Esc u to try again
+offer-exit = type exit to return to the lab's shell
+offer-exercise = your turn: write the command yourself; Esc h gives a hint
+offer-watch = Esc c shows what is missing; Esc u restarts this step
+notes-starts = No demo is running. Start one in another terminal:
 
     `terrarium demo LAB`
 
-    Its notes are read here then.
-notes-types = The key types
-notes-then = Then:
-hall-busy = waits; Ctrl-C ends what runs
-hall-shell = a new shell
-hall-stop = end what runs: it waits for ever in frozen time
-hall-notes = One moment
+    Its notes will appear here.
+notes-types = PgDn will type
+notes-then = Next:
+hall-busy = waiting for the command; Ctrl-C stops it
+hall-shell = start a new shell
+hall-stop = stop the command: it cannot finish while time is frozen
+hall-notes = please wait
 hall-over = That was the last step.
-hall-anew = a new cluster
-hall-undo = begin this step anew
-hall-skip = leave this step out
-demo-none = name the lab that the hall shall see: { $names }
-demo-which-lab = which lab is ‘{ $said }’? There are { $names }
-demo-which-step = which step is ‘{ $said }’? There are { $names }
-demo-runs = a demo runs in another terminal: end it there first (Esc q)
+hall-anew = new cluster
+hall-undo = restart this step
+hall-skip = skip this step
+demo-none = specify the lab to present: { $names }
+demo-which-lab = ‘{ $said }’ does not identify one lab; choose from { $names }
+demo-which-step = ‘{ $said }’ does not identify one step; choose from { $names }
+demo-runs = a demo is already running in another terminal; quit it first (Esc q)
 
-# What costs, writes or throws away something wants Enter behind its key
+# Confirmations for actions that cost points, write a file or discard work
 again = Press { $key }: { $what }
-again-hint = a hint, for a tenth of this step's points
-again-share = write this moment into a file, to share it
-again-undo = begin this step anew; its work is lost
-again-reset = this lab from its beginning; what you passed stays as it is, also in your report, and hints still count
-again-solve = see how it is done; done by yourself after that it gives half
-again-back = leave, and end { $what }, which still runs in the shell
-choose-none = This key is for Raft nodes. In the shell: lab kill NAME; lab status shows the names
-choose-first = Which node? Its digit first.
-next-not-yet = This step is not passed yet.
+again-hint = show a hint, which costs 10% of this step's points
+again-share = save this moment to a file that you can share
+again-undo = restart this step and discard your work in it
+again-reset = restart this lab; passed steps stay in your report, and used hints still count
+again-solve = show the solution; doing the step yourself afterwards earns half the points
+again-back = leave and stop { $what }, which is still running in the shell
+choose-none = This key works only on Raft nodes. Use lab kill NAME instead; lab status lists the names.
+choose-first = Select a node first by pressing its number.
+next-not-yet = You have not passed this step yet.
 
-# What happened
-ev-closed = the world was closed and goes on; running programs, /tmp and messages on their way are gone
-ev-returned = everything is as it was left
-ev-returned-without = did not come back: { $lost }
+# Events
+ev-closed = the world was closed and has reopened; running programs, /tmp and messages in flight were lost
+ev-returned = everything was restored
+ev-returned-without = could not be restored: { $lost }
 ev-command = { $by ->
-    [check] lab { $text }  (done by the lab)
+    [check] lab { $text }  (run by the lab)
    *[other] lab { $text }
 }
 ev-typed-failed = { $line }  (exit status { $status })
 ev-refused = lab { $text }: refused, { $why }
-ev-frozen = the world is frozen
-ev-speed = the clocks run at speed { $speed }
-ev-process-started = { $role } started, process { $pid }
+ev-frozen = time is frozen
+ev-speed = clock speed set to { $speed }
+ev-process-started = { $role } started (PID { $pid })
 ev-process-paused = paused
-ev-process-resumed = goes on
+ev-process-resumed = resumed
 ev-ended = ended: { $how }
-ev-exited = exited with { $code }
+ev-exited = exited with status { $code }
 ev-killed = killed by { $signal }
-ev-gone = ended
-ev-lost = { $count } events were not reported, for haste
-ev-booted = boots with term { $term } and a log up to { $last }
+ev-gone = exited
+ev-lost = { $count } events were dropped because they arrived too quickly
+ev-booted = starts in term { $term }; its log ends at index { $last }
 ev-state = { $role } in term { $term }: { $why }
 ev-votes = has the votes of { $names }
 ev-vote = votes for { $candidate } in term { $term }
-ev-no-vote = refuses { $candidate } its vote in term { $term }: { $why }
+ev-no-vote = refuses to vote for { $candidate } in term { $term }: { $why }
 ev-appended = appends { $entries }
-ev-raft-truncated = removes its entries from { $from } on
-ev-raft-refused = refuses entries of { $leader }: nothing fits at { $prev_index }
-ev-raft-committed = commits up to { $index }
-ev-raft-snapshot = snapshot up to { $index }
-ev-asked = a client asks: { $text }
-ev-forwarded = a client asks: { $text } (passed on to { $to })
-ev-raft-answered = answers the client: { $text }
+ev-raft-truncated = removes its entries from index { $from } onwards
+ev-raft-refused = rejects entries from { $leader }: the logs differ at index { $prev_index }
+ev-raft-committed = commits up to index { $index }
+ev-raft-snapshot = has a snapshot up to index { $index }
+ev-asked = client request: { $text }
+ev-forwarded = client request: { $text } (forwarded to { $to })
+ev-raft-answered = replies to the client: { $text }
 rule-cut = cut
 rule-held = held
 rule-delay = delay { $n } ms
-rule-loss = loses { $n }%
-rule-dup = doubles { $n }%
+rule-loss = drops { $n }%
+rule-dup = duplicates { $n }%
 rule-clear = clear
-why-election_timeout = its election timer ran out
+why-election_timeout = its election timer expired
 why-won = a majority voted for it
-why-higher_term = it heard of a higher term
+why-higher_term = it saw a higher term
 why-found_leader = it heard from the leader
-why-voted = it gave its vote
-why-split = no majority, its timer ran out again
-why-watched = as it was when the watch began
-why-stale_term = the term is old
-why-already_voted = it has voted already
+why-voted = it granted its vote
+why-split = no candidate won, and its timer expired again
+why-watched = its state when observation started
+why-stale_term = the term is out of date
+why-already_voted = it has already voted
 why-log_not_up_to_date = the candidate's log is behind its own
 
-# The rules of the Raft paper, by what happened.
-paper-election_timeout = Who hears no leader until its election timer runs out asks for votes (Raft paper, 5.2).
-paper-split = A candidate without a majority asks again when its timer runs out (Raft paper, 5.2).
-paper-won = Who has the votes of a majority leads the term (Raft paper, 5.2).
-paper-higher_term = Who hears of a higher term takes it, and is a follower (Raft paper, 5.1).
-paper-found_leader = Who hears from the leader of a term follows it (Raft paper, 5.2).
-paper-voted = A node has one vote in a term: the first who asks gets it, if its log is not behind (Raft paper, 5.2 and 5.4.1).
+# The rule of the Raft paper behind each kind of event
+paper-election_timeout = A follower that hears from no leader before its election timer expires starts an election (Raft paper, 5.2).
+paper-split = A candidate without a majority starts a new election when its timer expires (Raft paper, 5.2).
+paper-won = A candidate that receives votes from a majority becomes the leader for that term (Raft paper, 5.2).
+paper-higher_term = A node that sees a higher term adopts it and becomes a follower (Raft paper, 5.1).
+paper-found_leader = A node that hears from the leader of its term follows that leader (Raft paper, 5.2).
+paper-voted = A node votes once per term, for the first candidate whose log is at least as up to date as its own (Raft paper, 5.2 and 5.4.1).
 paper-already_voted = { paper-voted }
-paper-stale_term = Who asks with an old term is refused (Raft paper, 5.1).
-paper-log_not_up_to_date = The log whose last entry has the later term is newer; with the same term, the longer one (Raft paper, 5.4.1).
-paper-refused = New entries fit only where both logs hold the same entry before them: the leader goes back until they do (Raft paper, 5.3).
-paper-truncated = What conflicts with the leader's log is removed (Raft paper, 5.3).
-paper-committed = A leader commits an entry of its term once a majority holds it, and tells the others (Raft paper, 5.3 and 5.4.2).
+paper-stale_term = A request with an out-of-date term is rejected (Raft paper, 5.1).
+paper-log_not_up_to_date = The log whose last entry has the later term is more up to date; if the terms are equal, the longer one is (Raft paper, 5.4.1).
+paper-refused = A follower accepts entries only if its log contains the preceding entry. Otherwise the leader retries from an earlier index (Raft paper, 5.3).
+paper-truncated = A follower deletes entries that conflict with the leader's log (Raft paper, 5.3).
+paper-committed = A leader commits an entry from its own term once a majority has stored it, then notifies the followers (Raft paper, 5.3 and 5.4.2).
 
-host-notice = This machine refuses namespaces ({ $reason }), so this lab runs on the machine itself, on addresses of its own: n1 is { $address }, n2 the next. `redis-cli -h { $address }` reaches n1; `lab` works as everywhere. `terrarium doctor` says what would mend it.
+host-notice = This host does not allow namespaces ({ $reason }), so the lab is running directly on the host, on its own loopback addresses: n1 is { $address }, and the other nodes follow in order. Connect to n1 with `redis-cli -h { $address }`; `lab` works as usual. Run `terrarium doctor` to see how to enable namespaces.
 
-# The report, the hand-in and the marks
-tell-nothing = The homework asks for no words of yours on this lab.
+# The Raft diagram: message labels, node boxes, timeline, captions and legend
+tell-nothing = This lab does not require a written explanation.
 pill-vote = vote?
 pill-yes = yes
 pill-no = no
 pill-has = has { $index }
-pill-gap = gap before
+pill-gap = log mismatch
 pill-old-term = old term
 pill-snapshot = snapshot
 pill-entries = { $count } entries
 plate-term = term { $term }
 plate-down = down, { $how }
 plate-paused = paused
-plate-sleeps = SIGSTOP: it sleeps
-plate-stands = its timer stands
+plate-sleeps = stopped by SIGSTOP
+plate-stands = timer stopped
 plate-log = log
 plate-copies = copies
 plate-votes = votes
@@ -432,23 +432,23 @@ plate-has = { $count ->
     [one] has 1 entry
    *[other] has { $count } entries
  }
-plate-voted = voted { $whom }
-plate-no-vote = voted for nobody
-plate-hears = hears { $leader }
-plate-hears-nobody = hears nobody
-ground-majority = a majority: it can commit
+plate-voted = voted for { $whom }
+plate-no-vote = has not voted
+plate-hears = follows { $leader }
+plate-hears-nobody = no known leader
+ground-majority = majority: can commit
 ground-minority = no majority
 link-delay = +{ $ms } ms
 link-loss = { $percent }% lost
-link-dup = { $percent }% twice
+link-dup = { $percent }% duplicated
 log-title = Log
 log-committed = committed
-log-open = not known yet
+log-open = unconfirmed
 log-noop = no-op: a new leader's empty entry
 era-leads = { $leader } leads term { $term }
 era-term = term { $term }
-era-still = , { $leader } still term { $term }
-era-nobody = nobody
+era-still = , { $leader } still in term { $term }
+era-nobody = no leader
 era-nothing = nothing mounted
 era-copies = { $up } of { $all } copies
 era-bricks = { $up } of { $all } bricks
@@ -457,85 +457,85 @@ era-volume = { $volume }: { $copies }{ $files ->
    *[other] , { $files } to heal
 }
 era-union = { $top } over { $below }
-say-nobody = Nobody leads.
-say-asks = { $who } asks for votes: { $need } of { $all } make a leader.
-say-rivals = { $who } ask at once: { $need } of { $all } make a leader.
-say-vain = { $who } asks for votes in vain: { $reaches ->
-    [1] it reaches nobody.
-   *[other] with itself it is { $reaches } of { $all }.
+say-nobody = There is no leader.
+say-asks = { $who } is requesting votes and needs { $need } of { $all }.
+say-rivals = { $who } are competing; the winner needs { $need } of { $all } votes.
+say-vain = { $who } cannot win an election: { $reaches ->
+    [1] it reaches no other node.
+   *[other] its group has only { $reaches } of { $all } nodes.
 }
-say-split = The votes are split: whose timer runs out next begins term { $next }.
-say-refuses-old = { $who } refuses: { $whom } asks for a term that is over.
-say-refuses-voted = { $who } refuses { $whom }: in this term it has voted for { $voted }.
-say-refuses-self = { $who } refuses { $whom }: in this term it has voted for itself.
-say-refuses-log = { $who } refuses: its own log is newer than that of { $whom }.
-say-too-few = { $running } of { $all } nodes run, and a majority is { $need }.
-say-who-stands = Whose timer runs out first asks for votes.
-say-leader-gone = { $leader } sends no heartbeats any more.
+say-split = The vote is split. The next node to time out starts term { $next }.
+say-refuses-old = { $who } refuses { $whom }: the requested term is already over.
+say-refuses-voted = { $who } refuses { $whom }: it already voted for { $voted } in this term.
+say-refuses-self = { $who } refuses { $whom }: it already voted for itself in this term.
+say-refuses-log = { $who } refuses { $whom }: its own log is more up to date.
+say-too-few = Only { $running } of { $all } nodes are running; a majority is { $need }.
+say-who-stands = The first node to time out starts an election.
+say-leader-gone = { $leader } has stopped sending heartbeats.
 say-two = { $count ->
     [2] Two leaders.
    *[other] { $count } leaders.
  }
-say-two-terms = { $new } leads term { $newterm }, { $old } still term { $oldterm }.
-say-old-parted = { $old } cannot hear of term { $newterm }, and gets no majority for anything.
-say-old-writes = { $old } gets no majority for { $entry }.
-say-old-hears = { $old } steps down as soon as it hears of term { $newterm }.
-decided = Decided:
-decided-leader = { $who } has a majority of the votes. It leads term { $term }.
-decided-ended = { $who } has ended.
-decided-committed = The leader knows of { $need } copies of { $entry }: it is committed.
+say-two-terms = { $new } leads term { $newterm }; { $old } is still in term { $oldterm }.
+say-old-parted = { $old } cannot learn of term { $newterm } and cannot commit anything.
+say-old-writes = { $old } cannot replicate { $entry } to a majority.
+say-old-hears = { $old } will step down as soon as it sees term { $newterm }.
+decided = Key moment:
+decided-leader = { $who } wins a majority and leads term { $term }.
+decided-ended = { $who } has stopped.
+decided-committed = { $entry } is committed: { $need } nodes have it.
 decided-with-noop = { $entry } is committed together with the no-op of term { $term }.
 decided-overwritten = { $who } removes { $entry }, which conflicts with the leader's log.
-decided-steps-down = { $who } hears of a higher term, and leads no more.
-decided-falls-back = { $who } is no candidate any more: { $whom } has won term { $term }.
-decided-refused = { $who } refuses entries of { $whom }: its log lacks the one that stands before them.
-decisive-none = there is no such moment before this
+decided-steps-down = { $who } sees a higher term and steps down.
+decided-falls-back = { $who } is no longer a candidate: { $whom } has won term { $term }.
+decided-refused = { $who } rejects entries from { $whom }: its log lacks the preceding entry.
+decisive-none = There is no earlier moment to show.
 say-leads = { $leader } leads term { $term }.
-say-stuck = { $entry } stays uncommitted.
+say-stuck = { $entry } cannot be committed.
 say-reaches-few = { $reaches ->
-    [1] { $leader } reaches nobody: it can commit nothing.
-   *[other] { $leader } reaches { $reaches } of { $all } nodes, itself included: it can commit nothing.
+    [1] { $leader } reaches no other node, so it cannot commit.
+   *[other] Its group has only { $reaches } of { $all } nodes, so it cannot commit.
 }
-say-copies = { $leader } knows of { $have } of the { $need } copies that { $entry } needs.
-say-counts = { $entry } has its majority of copies.
+say-copies = { $entry } has { $have } of the { $need } confirmed copies it needs.
+say-counts = { $entry } is stored on a majority.
 say-older = { $older } is not committed yet.
-say-older-why = { $older } is of an older term: copies alone do not commit it.
-say-committed = All entries of its log are committed.
-say-commit = An entry of term { $term } is committed once its leader knows of { $need } copies.
-say-behind = { $peer } lacks entries: { $leader } sends them.
+say-older-why = { $older } is from an earlier term, so a majority is not enough.
+say-committed = All entries in its log are committed.
+say-commit = An entry from term { $term } commits once { $need } nodes have confirmed it.
+say-behind = { $peer } is missing entries, and { $leader } is sending them.
 say-held = { $held ->
-    [one] One message is held. Let it go:
-   *[other] { $held } messages are held. Let one go:
+    [one] 1 message is held. Deliver it:
+   *[other] { $held } messages are held. Deliver one:
  } lab deliver { $id }
-say-cut = Nothing that { $leader } sends reaches { $deaf }: that way is cut.
-say-hold = Nothing that { $leader } sends reaches { $deaf }: it is held.
-say-deaf = Who hears no heartbeats asks for votes when its timer runs out.
-say-noop = no-op is the empty entry with which a new leader begins its term.
-say-frozen = Time is frozen: no timer runs.
-say-heartbeats = Its heartbeats keep the timers of the others from running out.
-sign-follower = stands when time is up
-sign-candidate = wants 3 votes of 5
-sign-leader = lit as a whole
-sign-term = A colour is a term:
+say-cut = The link from { $leader } to { $deaf } is cut.
+say-hold = Messages from { $leader } to { $deaf } are being held.
+say-deaf = A follower that gets no heartbeats times out and starts an election.
+say-noop = A new leader starts its term with an empty entry, the no-op.
+say-frozen = Time is frozen, so all timers are stopped.
+say-heartbeats = Its heartbeats keep resetting the followers' election timers.
+sign-follower = waits for heartbeats
+sign-candidate = needs 3 of 5 votes
+sign-leader = fully highlighted
+sign-term = Each term (election
 sign-beat = a heartbeat
-sign-entry = an entry for a log
-sign-ask = a candidate asks
-sign-lost = lost at a cut link
-sign-yes = granted, written down
+sign-entry = a log entry
+sign-ask = a vote request
+sign-lost = lost on a cut link
+sign-yes = granted, or stored
 sign-no = refused
-sign-held = lab deliver n1#7
-sign-empty = a new leader begins its term with an empty entry
-sign-lit = Lit is settled, dark is not. What a cut keeps apart stands apart.
+sign-held = held for lab deliver
+sign-empty = A log is a list of commands. Each cell shows the term of one entry.
+sign-lit = Bright is settled; dim is not. A partition splits the background.
 
 help-demo-examples =
     Examples:
-      terrarium demo partition                  the lab raft-partition-safety
-      terrarium demo fault tolerance --step 3   another, from its third step on
-      terrarium demo --notes                    in another terminal: what to say
-      terrarium demo partition --record x.cast  for asciinema, and web pages
-      terrarium demo --from FILE                a moment that somebody shared
+      terrarium demo partition                  present raft-partition-safety
+      terrarium demo fault tolerance --step 3   start another lab at step 3
+      terrarium demo --notes                    show notes in another terminal
+      terrarium demo partition --record x.cast  record for asciinema
+      terrarium demo --from FILE                replay a shared moment
 
-    PgDn, on the keyboard or a presenter's remote, does the next thing, and PgUp goes back in time.
+    PgDn (on the keyboard or a presentation remote) advances; PgUp rewinds.
 # Starting the screen
 screen-needs-terminal = the screen needs a terminal; in a script, use `terrarium run -- COMMAND` (see `terrarium --help`)
 screen-no-demo = `{ $word }` is neither a lab nor a journal folder; `terrarium lab list` shows the labs
@@ -618,3 +618,14 @@ playground-container =
 short-examples = examples
 short-reset = reset
 offer-turn = (next diagram)
+offer-wait = wait and watch the diagram
+sign-term-rest = round) has a colour:
+
+# Failures of the screen and its supervisor
+screen-crashed = the screen ended unexpectedly ({ $status }); your worlds are unaffected
+screen-no-supervisor = the supervisor process is not responding ({ $why }); restart Terrarium
+screen-no-shell = cannot start the shell: { $why }
+screen-panic = internal error: { $why }
+screen-no-namespaces = namespaces are unavailable
+screen-try-loopback = run `terrarium doctor` for a fix, or use `terrarium screen --loopback`
+demo-no-home = cannot find a folder for saved state; set HOME or XDG_STATE_HOME to an absolute path

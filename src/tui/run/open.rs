@@ -76,7 +76,7 @@ impl Loop {
             let outcome = caught(|| {
                 if let Some(closing) = anew {
                     drop(closing);
-                    let mut progress = Progress::open(&progress::folder(), &lab.id);
+                    let mut progress = load_progress(&lab.id)?;
                     progress.reset();
                     progress.record.at = step;
                     progress.save();
@@ -98,6 +98,7 @@ impl Loop {
         self.due = Due::Now;
         match outcome {
             Ok(mut lab) => {
+                lab.client.set_language(self.ui.texts.lang());
                 let warning = lab.warning.take();
                 self.lab = Some(lab);
                 self.act(Action::Opened)?;
@@ -168,7 +169,7 @@ pub(super) fn caught<T>(work: impl FnOnce() -> Result<T, String>) -> Result<T, S
             .downcast_ref::<String>()
             .map(String::as_str)
             .or(panic.downcast_ref::<&str>().copied());
-        Err(format!("a fault of the program: {}", said.unwrap_or("no words")))
+        Err(Message::new("screen-panic").with("why", said.unwrap_or("?")).to_string())
     })
 }
 
@@ -179,11 +180,17 @@ fn begin(
     opening: u64,
     mail: &UnboundedSender<Mail>,
 ) -> Result<Lab, String> {
+    let progress = load_progress(&lab.id)?;
     let (mut opened, stage) = connect(host, &lab.id, opening, mail)?;
-    let (mail, progress) = (mail.clone(), Progress::open(&progress::folder(), &lab.id));
+    let mail = mail.clone();
     let changed = move || drop(mail.send(Mail::Lesson(opening)));
     opened.session = Some(Session::open(Arc::clone(lab), Arc::new(stage), progress, changed));
     Ok(opened)
+}
+
+/// Reads the progress of a lab. Fails if progress could not be saved, so that no work is lost.
+fn load_progress(lab: &str) -> Result<Progress, String> {
+    Progress::load(&progress::folder(), lab).map_err(|error| error.to_string())
 }
 
 /// Opens the playground's world, and sets it up on the first visit. If the setup fails, the world
@@ -234,7 +241,7 @@ mod tests {
     #[test]
     fn a_panic_is_an_outcome() {
         let broken = || -> Result<(), String> { panic!("no {}", "lab") };
-        assert_eq!(caught(broken), Err("a fault of the program: no lab".into()));
+        assert!(caught(broken).unwrap_err().ends_with("no lab"));
         assert_eq!(caught(|| Ok(1)), Ok(1));
     }
 }
