@@ -1,7 +1,7 @@
-# The lab's shell: bash as the student has it at home, and a prompt that the screen can read.
+# The start file of a lab's shell: the user's own .bashrc, plus a prompt that the screen can parse.
 #
-# What comes between the marks (OSC 133: A prompt, B what is typed, C the line and its output, D status and folder) is how the screen
-# knows an empty prompt and what was done. Nothing is to be seen of them.
+# The screen uses invisible OSC 133 marks to recognise an empty prompt and finished commands:
+# A starts the prompt, B starts the input, C carries the command, D carries its status and directory.
 exec 9<&-
 if [ -n "$STUDENT_HOME" ] && [ -r "$STUDENT_HOME/.bashrc" ]; then . "$STUDENT_HOME/.bashrc"
 elif [ -r ~/.bashrc ]; then . ~/.bashrc
@@ -11,9 +11,10 @@ complete -C lab lab
 unset NOTICE STUDENT_HOME HISTCONTROL HISTIGNORE HISTTIMEFORMAT
 
 PROMPT_COMMAND='printf "\e]133;D;%s;%s\a" "$?" "$PWD"; history -a'
-# A step that is set up anew may have removed the folder in which the shell stands. One that cannot be reached is another matter.
+# Restarting a step may delete or replace the current directory: re-enter it, or go home if it is
+# gone. Stay if it is merely unreachable, as on a dead mount.
 trap '[[ . -ef $PWD ]] || cd "$PWD" 2> /dev/null || [[ $(LC_ALL=C stat "$PWD" 2>&1) != *"No such"* ]] || cd' DEBUG
-# Another shell has a prompt of its own.
+# Do not pass these marks on to nested shells.
 export -n PS1
 PS0='\e]133;C;$(builtin history 1)\a'
 PS1='\[\e]133;A\a\]\u@\h:\w\$ \[\e]133;B\a\]'

@@ -1,4 +1,4 @@
-//! Who may import whom: the table of rooms, held against the imports of every file; and no two files import each other.
+//! Checks every file's imports against the table of layers, and that there are no import cycles.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -6,8 +6,8 @@ use std::path::Path;
 
 use regex::Regex;
 
-/// A room, and the rooms of this crate that it may use besides itself. What stands first fits first.
-const ROOMS: &[(&str, &[&str])] = &[
+/// Each module, and the other modules of this crate that it may import. The first match applies.
+const LAYERS: &[(&str, &[&str])] = &[
     ("raft/server", &["raft", "world", "sandbox"]),
     ("union/mount", &["union", "fuse", "world", "sandbox"]),
     ("volume/frame", &["volume", "world"]),
@@ -30,7 +30,8 @@ const ROOMS: &[(&str, &[&str])] = &[
     ("report", &["world", "lab", "tui", "diagram", "raft", "union", "volume", "container"]),
 ];
 
-/// What the pure rooms must not name: clock, sockets, disk, threads, chance, the runtime.
+/// Names that pure modules must not use: clocks, sockets, files, threads, randomness and the async
+/// runtime.
 const IMPURE: &[&str] = &[
     "std::net",
     "std::fs",
@@ -47,7 +48,7 @@ const IMPURE: &[&str] = &[
     "crate::sys",
 ];
 const PURE: &[&str] = &["raft", "union", "volume", "container"];
-/// The drivers within the pure rooms.
+/// The drivers inside the pure modules.
 const DRIVERS: &[&str] = &[
     "raft/server",
     "union/mount",
@@ -58,7 +59,7 @@ const DRIVERS: &[&str] = &[
     "container/runtime",
 ];
 
-/// A file without its test modules and whatever else only tests have.
+/// Returns the source without the items marked `#[cfg(test)]`.
 fn without_tests(source: &str) -> String {
     let mut kept = String::new();
     let mut lines = source.lines();
@@ -77,12 +78,12 @@ fn without_tests(source: &str) -> String {
     kept
 }
 
-/// The lines of `source` in room `room` that break the table, as `crate::x` or the impure name.
-fn breaches(room: &str, source: &str) -> BTreeSet<String> {
-    let Some((_, allowed)) = ROOMS.iter().find(|(name, _)| *name == room) else {
+/// Returns the forbidden modules (`crate::x`) and impure names that `source` uses in `layer`.
+fn violations(layer: &str, source: &str) -> BTreeSet<String> {
+    let Some((_, allowed)) = LAYERS.iter().find(|(name, _)| *name == layer) else {
         return BTreeSet::new();
     };
-    let own = room.split('/').next().unwrap_or(room);
+    let own = layer.split('/').next().unwrap_or(layer);
     let source = without_tests(source);
     let code: Vec<&str> =
         source.lines().map(str::trim_start).filter(|line| !line.starts_with("//")).collect();
@@ -91,18 +92,18 @@ fn breaches(room: &str, source: &str) -> BTreeSet<String> {
             rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default();
         word.to_string()
     });
-    let rooms: BTreeSet<&str> = ROOMS
+    let layers: BTreeSet<&str> = LAYERS
         .iter()
         .map(|(name, _)| name.split('/').next().unwrap_or(name))
         .chain(["cli", "tools"])
         .collect();
     let mut found: BTreeSet<String> = named
         .filter(|word| {
-            rooms.contains(word.as_str()) && word != own && !allowed.contains(&word.as_str())
+            layers.contains(word.as_str()) && word != own && !allowed.contains(&word.as_str())
         })
         .map(|word| format!("crate::{word}"))
         .collect();
-    if PURE.contains(&room) {
+    if PURE.contains(&layer) {
         let text: String = code.iter().map(|line| format!("{line}\n")).collect();
         found.extend(
             IMPURE.iter().filter(|name| names(&text, name)).map(|name| (*name).to_string()),
@@ -110,9 +111,9 @@ fn breaches(room: &str, source: &str) -> BTreeSet<String> {
         found.extend(
             DRIVERS
                 .iter()
-                .filter_map(|driver| driver.strip_prefix(&format!("{room}/")))
+                .filter_map(|driver| driver.strip_prefix(&format!("{layer}/")))
                 .filter(|driver| {
-                    text.contains(&format!("crate::{room}::{driver}"))
+                    text.contains(&format!("crate::{layer}::{driver}"))
                         || text.contains(&format!("super::{driver}::"))
                 })
                 .map(str::to_string),
@@ -133,10 +134,10 @@ fn names(text: &str, name: &str) -> bool {
     })
 }
 
-/// The room that a file below `src` belongs to.
-fn room_of(file: &Path) -> &'static str {
+/// Returns the layer of a file below `src`.
+fn layer_of(file: &Path) -> &'static str {
     let modules = file.with_extension("");
-    ROOMS.iter().map(|(name, _)| *name).find(|name| modules.starts_with(name)).unwrap_or("")
+    LAYERS.iter().map(|(name, _)| *name).find(|name| modules.starts_with(name)).unwrap_or("")
 }
 
 fn sources(dir: &Path, into: &mut Vec<std::path::PathBuf>) {
@@ -149,36 +150,35 @@ fn sources(dir: &Path, into: &mut Vec<std::path::PathBuf>) {
     }
 }
 
-/// Every file keeps to its room's row of the table.
+/// Every file imports only what its layer allows.
 #[test]
 fn imports_go_one_way() {
     let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
     sources(&src, &mut files);
-    assert!(files.len() > 20, "the sources are here");
+    assert!(files.len() > 20, "the sources were not found");
     let mut wrong = Vec::new();
     for file in &files {
         let relative = file.strip_prefix(&src).unwrap();
-        let found = breaches(room_of(relative), &fs::read_to_string(file).unwrap());
+        let found = violations(layer_of(relative), &fs::read_to_string(file).unwrap());
         wrong.extend(found.into_iter().map(|name| format!("src/{}: {name}", relative.display())));
     }
-    assert!(wrong.is_empty(), "against the table of imports:\n{}", wrong.join("\n"));
+    assert!(wrong.is_empty(), "forbidden imports:\n{}", wrong.join("\n"));
 }
 
-/// Whoever follows the map finds what it names.
 #[test]
-fn the_map_names_files_that_exist() {
+fn the_architecture_page_names_only_existing_files() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let map = fs::read_to_string(root.join("docs/architecture.md")).unwrap();
     let path = Regex::new("`((?:src|tests|labs|assets|docs)/[^`]+)`").unwrap();
     let named: BTreeSet<&str> =
         path.captures_iter(&map).map(|found| found.get(1).unwrap().as_str()).collect();
-    assert!(named.len() > 60, "the map names {} files", named.len());
+    assert!(named.len() > 60, "the page names {} files", named.len());
     let missing: Vec<_> = named.into_iter().filter(|path| !root.join(path).exists()).collect();
-    assert!(missing.is_empty(), "docs/architecture.md names what is not there: {missing:?}");
+    assert!(missing.is_empty(), "docs/architecture.md names missing files: {missing:?}");
 }
 
-/// `a::{b, c::{self, d}}` → `a::b`, `a::c::self`, `a::c::d`.
+/// Expands `a::{b, c::{self, d}}` into  `a::b`, `a::c::self`, `a::c::d`.
 fn spread(prefix: &str, tree: &str, into: &mut Vec<String>) {
     let tree = tree.trim();
     let Some((head, group)) = tree.split_once('{') else {
@@ -202,13 +202,13 @@ fn spread(prefix: &str, tree: &str, into: &mut Vec<String>) {
     }
 }
 
-/// `src/union/mount/mod.rs` → `union/mount`.
+/// Returns the module of a file: `union/mount` for `union/mount/mod.rs`.
 fn module(file: &str) -> &str {
     let file = file.trim_end_matches(".rs");
     file.strip_suffix("/mod").unwrap_or(if file == "lib" { "" } else { file })
 }
 
-/// The modules that a file's code names.
+/// Returns the modules that a file imports.
 fn modules_named<'a>(
     file: &str,
     source: &str,
@@ -237,7 +237,7 @@ fn modules_named<'a>(
                     at.push(part);
                     if !all.contains_key(&*at.join("/")) {
                         at.pop();
-                        // The name of a crate, or of something in this very file.
+                        // This is an external crate or an item, not a module.
                         return (i > 0).then(|| at.join("/"));
                     }
                 }
@@ -283,9 +283,9 @@ fn cycles(all: &BTreeMap<&str, String>) -> Vec<String> {
     groups.into_iter().collect()
 }
 
-/// Whoever reads a file can read those that it needs first.
+/// Without cycles, the source can be read in dependency order.
 #[test]
-fn no_two_files_import_each_other() {
+fn there_are_no_import_cycles() {
     let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
     sources(&src, &mut files);
@@ -304,9 +304,9 @@ fn no_two_files_import_each_other() {
     assert!(found.is_empty(), "these import each other:\n{}", found.join("\n"));
 }
 
-/// A planted circle is found, however it is written; what only a test module imports is none, nor is a folder and its head.
+/// Every import syntax is recognised. Comments, test modules and uses of a parent do not count.
 #[test]
-fn a_planted_circle_is_found() {
+fn a_planted_cycle_is_found() {
     let all = |b: &str| {
         let a = "use super::b::{self, Thing};".to_string();
         BTreeMap::from([
@@ -315,12 +315,12 @@ fn a_planted_circle_is_found() {
             ("x/b", without_tests(b)),
         ])
     };
-    for circle in [
+    for cycle in [
         "use super::{c::D, a::{self, A}};",
         "fn f() { crate::x::a::g() }",
         "#[cfg(test)]\nmod tests;\nuse super::a;",
     ] {
-        assert_eq!(cycles(&all(circle)), ["x/a, x/b"], "{circle}");
+        assert_eq!(cycles(&all(cycle)), ["x/a, x/b"], "{cycle}");
     }
     for none in [
         "use super::X;",
@@ -332,10 +332,10 @@ fn a_planted_circle_is_found() {
     }
 }
 
-/// A planted import is found: in a core, in a driver, in the screen; and what is allowed is not.
+/// Forbidden imports are found in a core, a driver and the screen, and allowed ones pass.
 #[test]
 fn a_planted_import_is_found() {
-    for (room, source, breach) in [
+    for (layer, source, violation) in [
         ("raft", "use crate::world::Event;", Some("crate::world")),
         ("raft", "use std::fs::File;", Some("std::fs")),
         ("raft", "use super::server::disk;", Some("server")),
@@ -356,8 +356,8 @@ fn a_planted_import_is_found() {
             Some("crate::world"),
         ),
     ] {
-        let found = breaches(room, source);
-        assert_eq!(found.into_iter().next().as_deref(), breach, "{room}: {source}");
+        let found = violations(layer, source);
+        assert_eq!(found.into_iter().next().as_deref(), violation, "{layer}: {source}");
     }
 }
 

@@ -1,5 +1,7 @@
-//! `terrarium demo LAB`: a lab shown live in a lecture hall, from its beginning. Its world and its progress are its own, so the
-//! lecturer's and the students' are not touched. With `--notes`, what the lecturer reads in another terminal.
+//! `terrarium demo LAB`: presents a lab from its beginning, in presentation mode.
+//!
+//! A demo has its own world and progress, so it never changes the user's own work. `--notes` shows
+//! the speaker's notes in another terminal.
 
 use std::convert::Infallible;
 use std::ffi::OsString;
@@ -20,29 +22,29 @@ use crate::tools::output::texts;
 use crate::tui::notes;
 use crate::world::state_folder;
 
-/// Show a lab live in a lecture hall.
+/// Present a lab in a lecture.
 #[derive(Parser)]
 #[command(name = "terrarium demo")]
 pub(super) struct Args {
-    /// Words of the lab's name or title: `terrarium lab list` shows them.
+    /// Words from the lab's name or title; see `terrarium lab list`.
     lab: Vec<String>,
-    /// Begin at this step: its number, or words of its title.
+    /// Start at this step: its number, or words from its title.
     #[arg(long, value_name = "STEP", conflicts_with = "notes")]
     step: Option<String>,
-    /// Show the lecturer's notes to the demo that runs in another terminal; Ctrl-C ends them.
+    /// Show the speaker's notes for the demo running in another terminal; quit with Ctrl-C.
     #[arg(long)]
     notes: bool,
-    /// Record what the hall sees, as an asciicast with a marker a step.
+    /// Record the presentation as an asciicast, with a marker for each step.
     #[arg(long, value_name = "FILE", conflicts_with = "notes")]
     record: Option<PathBuf>,
-    /// Look at a moment that somebody shared; that needs no world.
+    /// Replay a shared moment file; no world is started.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["lab", "step", "notes", "record"])]
     from: Option<PathBuf>,
 }
 
 pub fn main(args: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium demo", args);
-    // Who was sent a file may leave out the word.
+    // Accept a moment file without `--from`.
     let sent =
         args.lab.first().map(PathBuf::from).filter(|file| args.lab.len() == 1 && file.is_file());
     if let Some(file) = args.from.as_ref().or(sent.as_ref()) {
@@ -59,7 +61,7 @@ fn start(args: &Args) -> Result<Infallible, (String, u8)> {
     let lectures =
         || world_folder::of_lectures().unwrap_or_default().into_iter().filter(Place::is_running);
     if args.notes {
-        // Of a lecture that went on to another lab the world of the first one still runs.
+        // When a lecture moves to another lab, the earlier world keeps running: use the newest one.
         let runs = || {
             let world = lectures().max_by_key(Place::last_opened)?;
             course.labs.iter().find(|lab| world_of(&lab.id) == world.name)

@@ -1,4 +1,4 @@
-//! `terrarium`, `terrarium screen`: the screen.
+//! `terrarium`, `terrarium screen` and `terrarium playground`: the commands that open the screen.
 
 use std::ffi::OsString;
 
@@ -13,20 +13,20 @@ use crate::tui::host::Host;
 use crate::tui::shell::FullWidth;
 use crate::tui::{Demo, Gone, run, run_playground, shared_moment};
 
-/// Open the screen: the labs, and the world under glass.
+/// Open the screen: the list of labs and their live diagrams.
 #[derive(Parser)]
 #[command(name = "terrarium screen")]
 pub(super) struct Args {
-    /// Where this machine refuses namespaces: run Raft labs on the machine itself, on addresses of their own.
+    /// If this host does not allow namespaces, run Raft labs directly on loopback addresses.
     #[arg(long)]
     loopback: bool,
     /// Restart this lab in presentation mode, or replay the journal in this folder.
     #[arg(long, value_name = "LAB", num_args = 0..=1, hide = true)]
     demo: Option<Option<String>>,
-    /// From this step on.
+    /// Start the demo at this step.
     #[arg(long, value_name = "STEP", hide = true)]
     step: Option<String>,
-    /// Record that into this file.
+    /// Record the demo to this file.
     #[arg(long, value_name = "FILE", hide = true)]
     record: Option<PathBuf>,
     /// Start in the playground.
@@ -35,7 +35,7 @@ pub(super) struct Args {
     /// Delete the playground's saved world first.
     #[arg(long, hide = true, requires = "playground")]
     reset: bool,
-    /// The descriptor of the supervisor's socket.
+    /// The file descriptor of the socket to the supervisor.
     #[arg(long, value_name = "FD", hide = true)]
     host: Option<i32>,
 }
@@ -55,7 +55,7 @@ pub fn main(words: &[OsString]) -> ExitCode {
     }
     match args.host {
         Some(fd) => {
-            // However the supervisor ends, the terminal is given back.
+            // If the supervisor dies, SIGHUP makes the screen restore the terminal and exit.
             let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGHUP);
             let host = Host::inherited(fd);
             let demo = lab.map(|lab| Demo { lab, step: args.step, record: args.record });

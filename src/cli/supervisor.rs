@@ -1,10 +1,12 @@
-//! `terrarium`: the supervisor, the outermost process. It holds the labs' worlds and starts the screen.
+//! The supervisor: the outermost process of `terrarium`. It owns the labs' worlds and starts the
+//! screen.
 //!
-//! The screen is a process of its own and a mere client: when it crashes, the terminal is given back as it was, the
-//! worlds go on, and the screen is opened again. When this process ends, in any way, its worlds end with it.
+//! The screen is a separate client process. If it crashes, the supervisor restores the terminal and
+//! restarts it, and the worlds keep running. If the supervisor ends for any reason, its worlds end
+//! too.
 //!
-//! The two speak over a socket pair: the screen asks for a lab's world to be opened or put back to its beginning, this
-//! process answers. Worlds are opened from this thread, for a world dies with the thread that opened it.
+//! The screen sends requests over a socket pair to open or reset a lab's world. Worlds are opened
+//! on the main thread, because a world dies with the thread that opened it.
 
 use std::collections::HashMap;
 use std::ffi::OsString;
@@ -37,43 +39,44 @@ use crate::settings::Settings;
 use crate::tui::host::{Entrance, Reply, Request};
 use crate::world::wire::{read_frame, write_frame};
 
-/// A screen that crashed sooner than this after its start is not opened again.
+/// A screen that crashes within this time of starting is not restarted.
 const TOO_SOON: Duration = Duration::from_secs(2);
-/// How long a world may take to end.
-const ENDS: Duration = Duration::from_secs(3);
+/// How long to wait for a world that is shutting down.
+const SHUTDOWN_WAIT: Duration = Duration::from_secs(3);
 
-/// The name of a lab's world.
+/// Returns the name of a lab's world.
 pub fn world_of(lab: &str) -> String {
     format!("lab-{lab}")
 }
 
-/// The verb; `loopback`: the person agreed that Raft labs may run on the machine itself where it refuses namespaces.
+/// Runs the supervisor and passes `args` to the screen. With `loopback`, Raft labs may run directly
+/// on the host if namespaces are unavailable.
 pub fn main(args: &[OsString], loopback: bool) -> ExitCode {
     if !std::io::stdin().is_terminal() || !std::io::stdout().is_terminal() {
         return fail("", &Message::new("screen-needs-terminal"), 2);
     }
     // Print any warning about the settings now, before the screen takes over the terminal.
     Settings::load();
-    match (Outer { worlds: HashMap::new(), loopback }).run(args) {
+    match (Supervisor { worlds: HashMap::new(), loopback }).run(args) {
         Ok(code) => ExitCode::from(code),
         Err(error) => fail("", &error, 5),
     }
 }
 
-/// The worlds that are open.
-struct Outer {
-    worlds: HashMap<String, Held>,
+/// The supervisor's state: the open worlds, by lab id.
+struct Supervisor {
+    worlds: HashMap<String, OpenWorld>,
     loopback: bool,
 }
 
-/// A world that is open; it closes when this is dropped.
-struct Held {
+/// An open world. Dropping this closes it.
+struct OpenWorld {
     opened: launch::Opened,
     _lock: Flock<File>,
     entrance: Entrance,
 }
 
-impl Outer {
+impl Supervisor {
     fn run(&mut self, args: &[OsString]) -> Result<u8> {
         let signals =
             SigSet::from_iter([Signal::SIGCHLD, Signal::SIGTERM, Signal::SIGHUP, Signal::SIGINT]);
@@ -92,12 +95,13 @@ impl Outer {
             if begun.elapsed() < TOO_SOON {
                 return Ok(5);
             }
-            // What was begun is there, and is not begun anew.
+            // Drop the arguments, so that the restarted screen does not reset a demo or the
+            // playground.
             args = &[];
         }
     }
 
-    /// One life of the screen.
+    /// Runs one screen process and serves its requests until it exits.
     fn show(&mut self, args: &[OsString], caught: &SignalFd) -> Result<ExitStatus> {
         let (mut ours, theirs) = UnixStream::pair().when(|| "making a socket pair")?;
         let mut screen = start_screen(args, &theirs)?;
@@ -148,30 +152,32 @@ impl Outer {
         self.worlds.remove(lab);
         world_folder::heal();
         let place = Place::of(&world_of(lab))?;
-        // One whose terminal was closed just now takes a moment to end.
-        let patience = Instant::now() + ENDS;
-        while place.is_running() && Instant::now() < patience {
+        // If the world's previous terminal has just closed, the world may still be shutting down.
+        let deadline = Instant::now() + SHUTDOWN_WAIT;
+        while place.is_running() && Instant::now() < deadline {
             std::thread::sleep(Duration::from_millis(20));
         }
         if place.is_running() {
-            let blanks = [("world", world_of(lab).into())];
+            let args = [("world", world_of(lab).into())];
             return Err(Error::new(
                 world_of(lab),
-                Settings::load().texts().with("open-elsewhere", &blanks),
+                Settings::load().texts().with("open-elsewhere", &args),
             ));
         }
         let lock = place.claim().map_err(explain)?;
         let spec = launch::Spec { place, seed: rand::random(), work: None, see: Vec::new() };
         let (opened, entrance) = self.open_world(lab, &spec)?;
-        self.worlds.insert(lab.into(), Held { opened, _lock: lock, entrance: entrance.clone() });
+        self.worlds
+            .insert(lab.into(), OpenWorld { opened, _lock: lock, entrance: entrance.clone() });
         Ok(entrance)
     }
 
-    /// Opens a world. There is no other way where that fails, with one exception: a Raft lab needs nothing but addresses, so if
-    /// the kernel is proven to refuse namespaces, and the person agreed, its nodes run on the machine itself.
+    /// Opens a world. The only fallback is for Raft labs, which need nothing but addresses: if a
+    /// probe proves that the kernel refuses namespaces and the user allowed it, their nodes run
+    /// directly on the host.
     fn open_world(&self, lab: &str, spec: &launch::Spec) -> Result<(launch::Opened, Entrance)> {
         let (opened, socket) = (launch::open(spec), spec.place.socket());
-        // No probe tells anything where this program's own file is gone.
+        // Fail here if the executable has been deleted, because the probes below need it.
         let exe = own_exe()?.into_os_string();
         let refused = match opened {
             Ok(opened) => {
@@ -211,10 +217,11 @@ impl Outer {
     }
 }
 
-/// Into a world on the host itself: a command knows the way to the keeper, and a shell says what is different.
+/// Returns the command prefix for a world that runs directly on the host. It sets the path of the
+/// keeper's socket and a notice for the shell to print.
 fn inside_host(exe: OsString, socket: &Path, loopback: &str, reason: &str) -> Vec<OsString> {
-    let blanks = [("reason", reason.into()), ("address", format!("{loopback}.1").into())];
-    let notice = Settings::load().texts().with("host-notice", &blanks);
+    let args = [("reason", reason.into()), ("address", format!("{loopback}.1").into())];
+    let notice = Settings::load().texts().with("host-notice", &args);
     let bin = socket.with_file_name("bin");
     let _ = std::fs::create_dir_all(&bin)
         .and_then(|()| std::os::unix::fs::symlink(exe, bin.join("lab")));
@@ -253,7 +260,7 @@ fn start_screen(args: &[OsString], socket: &UnixStream) -> Result<Child> {
     command.spawn().when(|| "starting the screen")
 }
 
-/// A signal to this process is the screen's to act on: it gives the terminal back and leaves.
+/// Forwards a signal to the screen, which restores the terminal and exits.
 fn pass_on(screen: &Child, number: u32) {
     let signal = i32::try_from(number).ok().and_then(|number| Signal::try_from(number).ok());
     if let Some(signal) = signal.filter(|signal| *signal != Signal::SIGCHLD) {

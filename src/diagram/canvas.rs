@@ -1,4 +1,5 @@
-//! Cells, and a mask of braille dots under them: eight dots a cell, two across and four down.
+//! A clipped drawing area with a layer of Braille dots. Each cell holds two columns and four rows
+//! of dots.
 
 use std::collections::BTreeMap;
 
@@ -10,22 +11,22 @@ use ratatui::text::Line;
 use super::theme::{Paint, Theme};
 use super::width::{clip, columns};
 
-/// A point of the mask: two to a column, four to a row.
+/// The position of a dot: two units per column and four per row.
 pub type Dot = (f64, f64);
 
-/// What is painted on: never outside of its area.
+/// A drawing surface that clips to its area.
 pub struct Canvas<'a> {
     /// The colours.
     pub theme: Theme,
     pub ground: Paint,
-    /// Where it may paint.
+    /// The area that may be drawn on.
     pub area: Rect,
     buffer: &'a mut Buffer,
     dots: BTreeMap<(u16, u16), (u8, Style)>,
 }
 
 impl<'a> Canvas<'a> {
-    /// An area of the buffer, on the ground of this paint.
+    /// Clears `area` to the background `ground` and returns a canvas for it.
     pub fn new(theme: Theme, ground: Paint, area: Rect, buffer: &'a mut Buffer) -> Self {
         let area = area.intersection(buffer.area);
         let mut canvas = Self { theme, ground, area, buffer, dots: BTreeMap::new() };
@@ -33,17 +34,18 @@ impl<'a> Canvas<'a> {
         canvas
     }
 
-    /// Empty cells of one style.
+    /// Fills an area with empty cells of one style.
     pub fn fill(&mut self, area: Rect, style: Style) {
         fill(self.buffer, area.intersection(self.area), style);
     }
 
-    /// Gives cells another style and leaves what is written there.
+    /// Changes the style of cells without changing their text.
     pub fn tint(&mut self, area: Rect, style: Style) {
         self.buffer.set_style(area.intersection(self.area), style);
     }
 
-    /// Writes from a column on, on the ground that is there unless the style has one. Gives the column behind it.
+    /// Writes text at (`x`, `y`), keeping the existing background unless `style` has one. Returns
+    /// the column after it.
     pub fn put(&mut self, x: u16, y: u16, text: &str, style: Style) -> u16 {
         let end = x.saturating_add(u16::try_from(columns(text)).unwrap_or(u16::MAX));
         if y < self.area.y || y >= self.area.bottom() || x < self.area.x || x >= self.area.right() {
@@ -61,12 +63,12 @@ impl<'a> Canvas<'a> {
         line.spans.iter().fold(x, |x, span| self.put(x, y, &span.content, span.style));
     }
 
-    /// Writes into at most `room` columns; what is cut is marked.
-    pub fn fit(&mut self, x: u16, y: u16, room: u16, text: &str, style: Style) -> u16 {
-        self.put(x, y, &clip(text, room.into()), style)
+    /// Writes text in at most `space` columns and marks any truncation.
+    pub fn fit(&mut self, x: u16, y: u16, space: u16, text: &str, style: Style) -> u16 {
+        self.put(x, y, &clip(text, space.into()), style)
     }
 
-    /// A dot of the mask. One cell has one colour: that of its last dot.
+    /// Adds a dot. A cell has only one colour, that of its last dot.
     pub fn dot(&mut self, (x, y): Dot, style: Style) {
         let (x, y) = (x.round().max(0.0) as u16, y.round().max(0.0) as u16);
         let bit = [[0x01, 0x08], [0x02, 0x10], [0x04, 0x20], [0x40, 0x80]][usize::from(y % 4)]
@@ -75,7 +77,7 @@ impl<'a> Canvas<'a> {
         *cell = (cell.0 | bit, style);
     }
 
-    /// Puts the dots under everything that is painted from now on.
+    /// Writes the collected dots to the buffer, so that later drawing covers them.
     pub fn settle(&mut self) {
         for ((x, y), (bits, style)) in std::mem::take(&mut self.dots) {
             let glyph = char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ');
@@ -84,7 +86,7 @@ impl<'a> Canvas<'a> {
     }
 }
 
-/// Empty cells of one style.
+/// Fills an area with empty cells of one style.
 pub fn fill(buffer: &mut Buffer, area: Rect, style: Style) {
     let area = area.intersection(buffer.area);
     let mut empty = Cell::EMPTY;

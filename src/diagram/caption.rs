@@ -14,24 +14,28 @@ use crate::world::What;
 
 /// In presentation mode, the number of rows below the headline that are reserved for a question.
 pub const ASKED: u16 = 2;
-/// From so many rows on there is air around the picture.
-pub const AIRY: u16 = 15;
+/// The minimum height at which a diagram has padding.
+pub const PADDED_HEIGHT: u16 = 15;
 
-/// The sentences over a picture of storage; gives what is left below them. While a question is open they say what is, and not why:
-/// that would be the answer.
-pub fn say(canvas: &mut Canvas<'_>, scene: &Scene<'_>, mut sentences: Sentences) -> Rect {
-    let airy = canvas.area.height >= AIRY;
+/// Draws the caption of a storage diagram and returns the remaining area. While a question is open,
+/// only the headline is shown, because the rest would reveal the answer.
+pub fn draw_storage_caption(
+    canvas: &mut Canvas<'_>,
+    scene: &Scene<'_>,
+    mut sentences: Sentences,
+) -> Rect {
+    let padded = canvas.area.height >= PADDED_HEIGHT;
     if scene.guidance.question_open && !sentences.head.is_empty() {
         sentences = Sentences { head: sentences.head, ..Sentences::default() };
     }
-    let room = usize::from(canvas.area.width.saturating_sub(if airy { 4 } else { 2 }));
-    if columns(&sentences.head) + 1 + columns(&sentences.rest) > room {
+    let space = usize::from(canvas.area.width.saturating_sub(if padded { 4 } else { 2 }));
+    if columns(&sentences.head) + 1 + columns(&sentences.rest) > space {
         sentences.why = std::mem::take(&mut sentences.rest);
     }
-    speak(canvas, scene, sentences, (airy, canvas.area.height > 8))
+    draw_caption(canvas, scene, sentences, (padded, canvas.area.height > 8))
 }
 
-/// What was told last of a kind, and is worth telling: who, and what.
+/// Describes the latest notable event of a kind.
 pub fn last(scene: &Scene<'_>, kind: impl Fn(&What) -> bool) -> String {
     let last = scene.world.recent.iter().rev().find(|event| kind(&event.what) && is_story(event));
     last.map_or(String::new(), |event| {
@@ -45,63 +49,63 @@ pub fn last(scene: &Scene<'_>, kind: impl Fn(&What) -> bool) -> String {
     })
 }
 
-/// The sentences; gives what is left below them.
-pub fn speak(
+/// Draws a caption and returns the remaining area.
+pub fn draw_caption(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
     sentences: Sentences,
-    (airy, reason): (bool, bool),
+    (padded, reason): (bool, bool),
 ) -> Rect {
     let area = canvas.area;
-    let in_hall = scene.presenting;
-    // From the last row nobody reads what is dim.
+    let presenting = scene.presenting;
+    // An audience cannot read dim text.
     let (text, dim) =
-        if in_hall { (Paint::Bright, Paint::Bright) } else { (Paint::Text, Paint::Dim) };
-    let airy = airy && !in_hall;
-    if in_hall {
+        if presenting { (Paint::Bright, Paint::Bright) } else { (Paint::Text, Paint::Dim) };
+    let padded = padded && !presenting;
+    if presenting {
         canvas
             .fill(Rect { height: 1 + ASKED, ..area }, canvas.theme.on(Paint::Text, Paint::Ground));
     }
-    let (inset, above, below) = if airy { (2, 1, 1) } else { (1, 0, 0) };
-    // What goes on would answer what the hall is asked.
-    let asks = in_hall && !scene.past && scene.guidance.asks_audience;
+    let (inset, above, below) = if padded { (2, 1, 1) } else { (1, 0, 0) };
+    // The caption would reveal the answer to the audience's question.
+    let asks = presenting && !scene.past && scene.guidance.asks_audience;
     let sentences =
         if asks { Sentences::default() } else { headline::decided(scene).unwrap_or(sentences) };
     let Sentences { head, rest, why } = sentences;
-    let (x, y, room) = (area.x + inset, area.y + above, area.width.saturating_sub(2 * inset));
+    let (x, y, space) = (area.x + inset, area.y + above, area.width.saturating_sub(2 * inset));
     let mut from = x;
     if scene.rewound && scene.placement.is_main {
-        // As the timeline counts: up to what happened last.
+        // Count back from the last event, as the timeline does.
         let last = scene.history.events().next_back().map_or(scene.now, |event| event.at);
         let seconds = last.saturating_sub(scene.now) / 1_000_000;
         let ago = scene.texts.with("seconds-ago", &[("n", seconds.into())]);
         from = canvas.put(x, y, &format!(" {ago} "), scene.on(Paint::Ink, Paint::Bright)) + 1;
     }
-    // Where there is no room for both, what goes on says more, if it is whole.
-    let left = usize::from((x + room).saturating_sub(from));
+    // If only one part fits, prefer the second, which is more specific.
+    let left = usize::from((x + space).saturating_sub(from));
     if !head.is_empty() && (columns(&head) + columns(&rest) < left || columns(&rest) > left) {
         from = canvas.put(from, y, &head, scene.of(Paint::Bright)) + gap(&head);
     }
-    let end = canvas.fit(from, y, (x + room).saturating_sub(from), &rest, scene.of(text)) + 2;
-    // What a key did has a name in the shell.
+    let end = canvas.fit(from, y, (x + space).saturating_sub(from), &rest, scene.of(text)) + 2;
+    // Show the `lab` command that is equivalent to the key just pressed.
     if let Some(command) = headline::done(scene).filter(|_| !asks) {
         let command = format!(" lab {command} ");
-        let at = (x + room).saturating_sub(u16::try_from(columns(&command)).unwrap_or(u16::MAX));
+        let at = (x + space).saturating_sub(u16::try_from(columns(&command)).unwrap_or(u16::MAX));
         if at >= end {
             canvas.put(at, y, &command, scene.theme.on(Paint::Bright, Paint::Raised));
         }
     }
     let mut asked = scene.guidance.audience_lines.clone();
-    // Both sentences of what goes on stand together.
+    // Keep the reason directly below the headline.
     let at = if asks || why.is_empty() || asked.len() != 1 { asked.len() } else { 0 };
     // A padded pane has room for a second row of the reason.
-    let mut why_rows = wrap(&scene.span(dim, why.clone()).into(), room.into());
-    if !airy || why_rows.len() > 2 {
-        why_rows = vec![scene.span(dim, clip(&why, room.into())).into()];
+    let mut why_rows = wrap(&scene.span(dim, why.clone()).into(), space.into());
+    if !padded || why_rows.len() > 2 {
+        why_rows = vec![scene.span(dim, clip(&why, space.into())).into()];
     }
     let extra = u16::from(why_rows.len() > 1);
     asked.splice(at..at, why_rows);
-    let rows = if in_hall { ASKED } else { u16::from(reason) + extra };
+    let rows = if presenting { ASKED } else { u16::from(reason) + extra };
     let (first, seen) = if asks { (y, rows + 1) } else { (y + 1, rows) };
     asked.iter().take(seen.into()).zip(first..).for_each(|(line, y)| canvas.line(x, y, line));
     let used = above + 1 + rows + below;

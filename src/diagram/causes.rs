@@ -14,8 +14,9 @@ use crate::volume::VolumeEvent;
 use crate::world::event::{Link, Message};
 use crate::world::{Event, What};
 
-/// What was broken once this had happened, the newest first: who had ended or stood still, and which ways were not clear.
-fn broken<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
+/// Returns the faults in effect just after `event`, the newest first: dead or paused processes, and
+/// disturbed links.
+fn active_faults<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
     let mut seen = BTreeSet::new();
     let standing = once(event)
         .chain(before(scene, event))
@@ -25,8 +26,8 @@ fn broken<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
         .collect()
 }
 
-/// What was done that is why nodes were down or cut off when this happened, the first on top. Of storage, what was stopped, started, and
-/// written to the same file in this step.
+/// Returns the commands that caused the faults in effect at `event`, the earliest first. For
+/// storage, returns this step's `lab` commands and its commands on the same file.
 pub fn breaks<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
     let (step, _) = scene.step_start;
     let about = match &event.what {
@@ -46,13 +47,16 @@ pub fn breaks<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
             .filter(acts)
             .collect()
     } else {
-        broken(scene, event).into_iter().map(|one| command(scene, one).unwrap_or(one)).collect()
+        active_faults(scene, event)
+            .into_iter()
+            .map(|one| command(scene, one).unwrap_or(one))
+            .collect()
     };
     done.into_iter().map(|one| (one.seq, one)).collect::<BTreeMap<_, _>>().into_values().collect()
 }
 
-/// The event with its causes, back to where the nodes began, the first cause first; and what else was done without which it would not
-/// have happened. An unknown cause ends it.
+/// Returns the event numbered `seq` and its causes, the earliest first, including the commands that
+/// made it possible. The chain ends at an unknown cause or at the start of the cluster.
 pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
     let (mut chain, mut acts): (Vec<&Event>, Vec<&Event>) = Default::default();
     let began = known(scene)
@@ -68,9 +72,12 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
             What::Link(Link::Sent(message)) => Some(message),
             _ => None,
         });
-        let told = message.and_then(|message| told(scene, event, message));
-        let cause = told.or(recorded).or_else(|| unsaid(scene, event));
-        acts.extend(cause.into_iter().flat_map(|cause| let_go(scene, (cause, event), message)));
+        let learned_by_sender =
+            message.and_then(|message| learned_by_sender(scene, event, message));
+        let cause = learned_by_sender.or(recorded).or_else(|| inferred_cause(scene, event));
+        acts.extend(
+            cause.into_iter().flat_map(|cause| unblocking_commands(scene, (cause, event), message)),
+        );
         acts.extend(overwritten(scene, event));
         acts.extend(voted(scene, event));
         next = cause.filter(is_here);
@@ -89,7 +96,7 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
             );
         }
     }
-    // What was sent is told by what came of it.
+    // Drop the messages: their effects describe them.
     chain.retain(|event| match &event.what {
         What::Raft(RaftEvent::Votes { from }) => from.len() > 1,
         _ => event.seq == seq || is_story(event),
@@ -98,8 +105,8 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
     chain
 }
 
-/// What was done about the majority since an event: all that was broken when it was lost, and what was stopped or started until it was
-/// back.
+/// Returns the commands after `first` that affected the majority: the faults in effect when it was
+/// lost, and each command until it was restored.
 fn majority<'a>(scene: &Scene<'a>, first: &'a Event, until: u64) -> Vec<&'a Event> {
     let Some(mut then) = scene.history.at(first.seq) else { return Vec::new() };
     let (mut acts, mut lacks) = (Vec::new(), false);
@@ -121,7 +128,7 @@ fn majority<'a>(scene: &Scene<'a>, first: &'a Event, until: u64) -> Vec<&'a Even
     acts
 }
 
-/// Of a vote that was refused because it was given: to whom it was.
+/// For a vote refused as `already_voted`, returns the earlier vote.
 fn voted<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
     let of = match &event.what {
         What::Raft(RaftEvent::Vote { term, why, .. }) if why == "already_voted" => term,
@@ -135,7 +142,8 @@ fn voted<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
     before(scene, event).filter(|other| other.who == event.who).find(gave)
 }
 
-/// Of an entry that is removed: who asked for it, and how the leader won whose log it conflicts with.
+/// For a truncation, returns the request that created the removed entry and the election of the
+/// leader that overwrote it.
 fn overwritten<'a>(scene: &Scene<'a>, event: &Event) -> Vec<&'a Event> {
     let What::Raft(RaftEvent::Truncated { from }) = &event.what else { return Vec::new() };
     let entry =
@@ -154,7 +162,8 @@ fn overwritten<'a>(scene: &Scene<'a>, event: &Event) -> Vec<&'a Event> {
     let wins = |other: &&Event| {
         matches!(other.what, What::Raft(RaftEvent::State { role: Role::Leader, .. }))
     };
-    let asked = before(scene, event).find(asks).map(|asked| unsaid(scene, asked).unwrap_or(asked));
+    let asked =
+        before(scene, event).find(asks).map(|asked| inferred_cause(scene, asked).unwrap_or(asked));
     before(scene, event)
         .find(wins)
         .into_iter()
@@ -163,8 +172,9 @@ fn overwritten<'a>(scene: &Scene<'a>, event: &Event) -> Vec<&'a Event> {
         .collect()
 }
 
-/// What the sender of a message knew before, and the one who heard it knows since: a term, or an entry.
-fn told<'a>(scene: &Scene<'a>, heard: &Event, message: &Message) -> Option<&'a Event> {
+/// Returns the event in which the sender of `message` learned the term or entry that the receiver
+/// learned in `heard`.
+fn learned_by_sender<'a>(scene: &Scene<'a>, heard: &Event, message: &Message) -> Option<&'a Event> {
     use RaftEvent::{Appended, State};
     let knew = |other: &&Event| match (&heard.what, &other.what) {
         (What::Raft(State { term, why, .. }), What::Raft(State { term: same, role, .. })) => {
@@ -178,9 +188,9 @@ fn told<'a>(scene: &Scene<'a>, heard: &Event, message: &Message) -> Option<&'a E
     before(scene, heard).filter(|other| other.who == message.from).filter(knew).last()
 }
 
-/// The commands without which an effect would still wait for its cause: the clock, one of both or the way between them stood still, or
-/// the message was let go by hand.
-fn let_go<'a>(
+/// Returns the commands that unblocked the path from `cause` to `effect`: thawing the clock,
+/// resuming either node, healing the link, or delivering the message by hand.
+fn unblocking_commands<'a>(
     scene: &Scene<'a>,
     (cause, effect): (&Event, &Event),
     message: Option<&Message>,
@@ -188,40 +198,44 @@ fn let_go<'a>(
     let (from, to) =
         message.map_or((&effect.who, &effect.who), |message| (&message.from, &message.to));
     let ways = [["", ""], [from, ""], [to, ""], [from, to]];
-    let stood = |event, way| before(scene, event).filter_map(stops).find(|(what, _)| *what == way);
+    let previous_state =
+        |event, way| before(scene, event).filter_map(stops).find(|(what, _)| *what == way);
     let lets = known(scene).filter(|event| match (&event.what, stops(event)) {
         (What::Link(Link::Delivered { id }), _) => message.is_some_and(|message| message.id == *id),
         (_, Some((way, false)))
             if ways.contains(&way) && (cause.seq..effect.seq).contains(&event.seq) =>
         {
-            stood(event, way).is_some_and(|(_, stood)| stood)
+            previous_state(event, way).is_some_and(|(_, previous_state)| previous_state)
         }
         _ => false,
     });
     lets.filter_map(|event| command(scene, event)).collect()
 }
 
-/// The command for which something was done, if it was for one that a person gave.
+/// Returns the user's command that caused `event`, if any.
 fn command<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
     recorded(scene, event)
         .filter(|cause| matches!(cause.what, What::Command { .. }) && is_story(cause))
 }
 
-/// What the world and who watches it still know, the newest first. Somebody may tell of a cause after what came of it was seen.
+/// Returns the events in the world and in the history, the newest first. A cause may be reported
+/// after its effect.
 fn known<'a>(scene: &Scene<'a>) -> impl Iterator<Item = &'a Event> {
     scene.world.recent.iter().rev().chain(scene.history.events().rev())
 }
 
-/// What happened before an event, the newest first, since the nodes began anew: before that the terms were others.
+/// Returns the events before `event`, the newest first. Stops where the cluster was replaced,
+/// because terms restart there.
 fn before<'a>(scene: &Scene<'a>, event: &Event) -> impl Iterator<Item = &'a Event> {
     let (seq, at) = (event.seq, event.at);
     let earlier = known(scene).filter(move |other| other.seq < seq && other.at <= at);
     earlier.take_while(|other| !other.what.renews())
 }
 
-/// What brought it about where nobody can say it. Of an election timeout, what silenced the leader for that node: what was broken first,
-/// or the end of its reign. Of what was asked for or changed in the shell, the line that ran then and names it.
-fn unsaid<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
+/// Infers a cause that no process could record. For an election timeout, this is the first fault
+/// that silenced the leader, or else the end of its leadership. For a request or a file change, it
+/// is the shell command that was running and mentions it.
+fn inferred_cause<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
     let named = match &event.what {
         What::Raft(RaftEvent::State { role: Role::Candidate, .. }) => {
             let leader = before(scene, event).find_map(|other| match &other.what {
@@ -243,8 +257,8 @@ fn unsaid<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
             let ended = || {
                 before(scene, event).find(|other| other.who == *leader && Some(other.at) == until)
             };
-            let silent = || broken(scene, event).into_iter().filter(silences);
-            // Where some messages pass, that is why only if there is nothing else.
+            let silent = || active_faults(scene, event).into_iter().filter(silences);
+            // Blame a link that passes some messages only if there is no better explanation.
             let passes = |other: &&Event| match &other.what {
                 What::Link(Link::Rule { rule, .. }) => !rule.cut && !rule.held && rule.loss < 100,
                 _ => false,
@@ -259,7 +273,7 @@ fn unsaid<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
                 .find(|other| stops(other) == Some(([&event.who, ""], false)));
         }
         What::Raft(RaftEvent::Asked { text, .. }) => text,
-        // Whoever changes many files names them by a pattern, or by their folder.
+        // A command may name files by a glob or a directory, so any running command matches.
         What::Union(_) => "",
         What::Process(_) | What::Container(_) => &event.who,
         _ => return None,
@@ -276,8 +290,8 @@ fn unsaid<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
     ran.max_by_key(|line| line.began())
 }
 
-/// The cause that an event names: the last one until then with this id, or that sends the message with this id. A process that was
-/// started anew counts from one again.
+/// Returns the cause recorded in `event`: the latest earlier event with that id, or that sent the
+/// message with that id. Ids can repeat, because a restarted process numbers its events from one.
 fn recorded<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
     let id = event.cause.as_ref()?;
     let sends =

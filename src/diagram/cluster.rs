@@ -4,14 +4,14 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use super::canvas::Canvas;
-use super::caption::{AIRY, speak};
+use super::caption::{PADDED_HEIGHT, draw_caption};
 use super::headline::sentences;
 use super::partition::{self, Ground};
 use super::scene::Scene;
 use super::theme::Paint;
 use super::{links, node, node_box, node_rows, node_state};
 
-/// The nodes and what travels between them, below the two sentences.
+/// Draws the caption, the nodes and the messages between them.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let groups = partition::groups(scene.world);
@@ -20,12 +20,15 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         canvas.put(area.x + 2, area.y + area.height / 2, &text, scene.of(Paint::Dim));
         return;
     }
-    let airy = area.height >= AIRY;
+    let padded = area.height >= PADDED_HEIGHT;
     let split = groups.len() > 1;
-    // A low picture has a row for the reason, or for the words over its grounds.
-    let rest = speak(&mut canvas, scene, sentences(scene), (airy, airy || !split));
-    let rest =
-        if airy && !split { Rect { height: rest.height.saturating_sub(1), ..rest } } else { rest };
+    // A short pane has one row for either the reason or the labels of the partitions.
+    let rest = draw_caption(&mut canvas, scene, sentences(scene), (padded, padded || !split));
+    let rest = if padded && !split {
+        Rect { height: rest.height.saturating_sub(1), ..rest }
+    } else {
+        rest
+    };
     let sizes = if scene.presenting { &partition::SIZES[..] } else { &partition::SIZES[2..] };
     match sizes.iter().find_map(|size| partition::arrange(&groups, rest, *size)) {
         Some(grounds) => plates(&mut canvas, scene, &grounds),
@@ -55,7 +58,7 @@ fn plates(canvas: &mut Canvas<'_>, scene: &Scene<'_>, grounds: &[Ground]) {
     }
 }
 
-/// The grounds that a partition made, how many nodes run on each, and the cut between them.
+/// Draws the background of each partition, its number of running nodes, and the boundaries.
 fn split(canvas: &mut Canvas<'_>, scene: &Scene<'_>, grounds: &[Ground]) {
     let (theme, world) = (canvas.theme, scene.world);
     let top = grounds.iter().map(|g| g.area.y).min().unwrap_or(0);

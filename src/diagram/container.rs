@@ -1,11 +1,12 @@
-//! The containers: state and bytes of their own, what is mounted in them; and below them the union, or the volume, that they use.
+//! The container diagram: each container's state, written bytes and mounts, with the union or
+//! volume that they use below.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
 use super::canvas::Canvas;
-use super::caption::{AIRY, last, say};
+use super::caption::{PADDED_HEIGHT, draw_storage_caption, last};
 use super::describe::container_state;
 use super::headline::Sentences;
 use super::name_table::Head;
@@ -19,17 +20,17 @@ use crate::world::What;
 use crate::world::container::Container;
 use crate::world::union::Mount;
 
-/// Draws them all.
+/// Draws all containers.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let containers = &scene.world.container.containers;
-    let mut rest = say(&mut canvas, scene, sentences(scene));
+    let mut rest = draw_storage_caption(&mut canvas, scene, sentences(scene));
     let wide = containers.keys().map(|name| columns(name)).max().unwrap_or(0) + 2;
     for (name, container) in containers {
         rest = one(&mut canvas, scene, rest, (name, &left(&format!(" {name}"), wide)), container);
     }
-    let air = u16::from(area.height >= AIRY);
-    rest = Rect { y: rest.y + air, height: rest.height.saturating_sub(air), ..rest };
+    let padding = u16::from(area.height >= PADDED_HEIGHT);
+    rest = Rect { y: rest.y + padding, height: rest.height.saturating_sub(padding), ..rest };
     let unions =
         containers.iter().filter_map(|(name, c)| Some((name, c, union_of(scene, name, c)?)));
     match unions.max_by_key(|(.., mount)| mount.at) {
@@ -42,13 +43,13 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// The union that is a container's root, whether it runs or not.
+/// Returns the union that is a container's root, whether or not the container is running.
 fn union_of<'a>(scene: &Scene<'a>, name: &str, container: &Container) -> Option<&'a Mount> {
     let mount = union_at(scene, name, container)?;
     (!is_later(scene, name, container, &mount.who)).then_some(mount)
 }
 
-/// The union that is mounted at a container's root.
+/// Returns the union mounted at a container's root path.
 fn union_at<'a>(scene: &Scene<'a>, name: &str, container: &Container) -> Option<&'a Mount> {
     let own = || format!("/var/lib/lxc/{name}/rootfs");
     scene
@@ -58,7 +59,8 @@ fn union_at<'a>(scene: &Scene<'a>, name: &str, container: &Container) -> Option<
         .get(&container.room.as_ref().map_or_else(own, |room| room.rootfs.clone()))
 }
 
-/// Whether what this process serves was mounted when the container ran already, which never sees it.
+/// Returns whether the mount served by process `who` was made after the container started. The
+/// container cannot see such a mount.
 fn is_later(scene: &Scene<'_>, name: &str, container: &Container, who: &str) -> bool {
     let since = |who: &str| scene.world.processes.get(who).map(|process| process.since);
     container.pid > 0 && since(who) > since(&format!("container:{name}"))
@@ -85,14 +87,14 @@ fn sentences(scene: &Scene<'_>) -> Sentences {
     };
     let running = containers.values().filter(|container| container.pid > 0).count();
     let name = wrong.map_or("", String::as_str);
-    let blanks =
+    let args =
         [("name", name.into()), ("count", containers.len().into()), ("running", running.into())];
-    let say = |id: &str| scene.texts.with(id, &blanks);
+    let say = |id: &str| scene.texts.with(id, &args);
     let why = last(scene, |what| matches!(what, What::Container(_)));
     Sentences { head: say("container-room"), rest: say(rest), why }
 }
 
-/// One container and its mounts, a row each; gives what is left below.
+/// Draws one row for a container and one for each of its mounts. Returns the remaining area.
 fn one(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
@@ -101,7 +103,8 @@ fn one(
     container: &Container,
 ) -> Rect {
     let theme = canvas.theme;
-    // What another one was made from is not its own.
+    // If the writable branch is another container's root, its files do not belong to this
+    // container.
     let other = container.wrote.as_ref().and_then(|(branch, ..)| {
         let others = scene.world.container.containers.keys().filter(|other| *other != id);
         others
@@ -159,7 +162,7 @@ fn one(
                 ("container-old-mount", Paint::Bad)
             }
             "fuse.glusterfs" => ("container-volume", Paint::Good),
-            // Who is asked finds out.
+            // Do not reveal the answer to an open question.
             _ if !scene.guidance.question_open && is_brick(scene, mounted) => {
                 ("container-wrong", Paint::Bad)
             }
@@ -178,7 +181,7 @@ fn one(
     Rect { y, height: area.bottom().saturating_sub(y), ..area }
 }
 
-/// Whether a brick was mounted, and not the volume: what is written there reaches no other copy.
+/// Returns whether a brick was mounted instead of the volume. Writes to it are not replicated.
 fn is_brick(scene: &Scene<'_>, mounted: &Mounted) -> bool {
     let bricks = scene.world.volume.volumes.values().flat_map(|volume| &volume.bricks);
     mounted.fstype != "fuse.glusterfs"

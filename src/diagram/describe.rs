@@ -1,4 +1,4 @@
-//! An event in words.
+//! Describes events in the user's language.
 
 use fluent_bundle::FluentValue;
 use serde_json::Value;
@@ -12,12 +12,12 @@ use crate::volume::VolumeEvent;
 use crate::world::event::{Link, LinkRule, Process};
 use crate::world::{Event, What};
 
-/// What happened, in the person's language, and how to paint it.
+/// Returns the colour and the description of an event.
 pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
-    let say = |id: &str, blanks: &[(&str, &str)]| {
-        let blanks: Vec<_> =
-            blanks.iter().map(|(k, v)| (*k, FluentValue::from((*v).to_owned()))).collect();
-        texts.with(id, &blanks)
+    let say = |id: &str, args: &[(&str, &str)]| {
+        let args: Vec<_> =
+            args.iter().map(|(k, v)| (*k, FluentValue::from((*v).to_owned()))).collect();
+        texts.with(id, &args)
     };
     match &event.what {
         What::Closed => (Paint::Bright, say("ev-closed", &[])),
@@ -41,7 +41,7 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
         What::Clock { speed, .. } => {
             (Paint::Bright, say("ev-speed", &[("speed", &speed.to_string())]))
         }
-        // Who was not killed and did not fail has simply ended.
+        // A normal exit is not shown as a failure.
         What::Process(Process::Ended { how }) => {
             let bad = how.contains("killed") || (how.contains("exited") && !how.ends_with(" 0"));
             (if bad { Paint::Bad } else { Paint::Dim }, ended(&say, how))
@@ -53,12 +53,10 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
             (Paint::Bright, format!("{from} -> {to}  {}", self::rule(&say, rule)))
         }
         What::Lost { count } => (Paint::Bright, say("ev-lost", &[("count", &count.to_string())])),
-        What::Raft(happening) => {
-            raft(texts, &say, happening).unwrap_or_else(|| by_name(texts, &event.what))
+        What::Raft(event) => {
+            raft(texts, &say, event).unwrap_or_else(|| by_name(texts, &event.what))
         }
-        What::Volume(happening) => {
-            volume(&say, happening).unwrap_or_else(|| by_name(texts, &event.what))
-        }
+        What::Volume(event) => volume(&say, event).unwrap_or_else(|| by_name(texts, &event.what)),
         What::Container(ContainerEvent::State { state, .. }) => {
             (Paint::Text, container_state(texts, state))
         }
@@ -66,14 +64,14 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
     }
 }
 
-/// LXC's word for a container's state (`RUNNING`) as a person says it.
+/// Translates the LXC name of a container state (`RUNNING`).
 pub fn container_state(texts: &Texts, state: &str) -> String {
     let state = state.to_lowercase();
     texts.find(&format!("container-{state}")).unwrap_or(state)
 }
 
-/// Any happening whose text is named after it (`ev-union-copied-up`), with its fields for blanks. One that has no text shows
-/// its fields.
+/// Describes an event by the message named after it (`ev-union-copied-up`), with its fields as
+/// arguments. Without such a message, shows the raw fields.
 fn by_name(texts: &Texts, what: &What) -> (Paint, String) {
     let value = serde_json::to_value(what).unwrap_or_default();
     let found = value.as_object().and_then(|o| o.iter().next()).and_then(|(part, inner)| {
@@ -86,7 +84,7 @@ fn by_name(texts: &Texts, what: &What) -> (Paint, String) {
         };
         let id = format!("ev-{part}-{}", name.replace('_', "-"));
         texts.find(&id)?;
-        let blanks: Vec<(&str, FluentValue<'_>)> = fields
+        let args: Vec<(&str, FluentValue<'_>)> = fields
             .into_iter()
             .flatten()
             .map(|(k, v)| (k.as_str(), FluentValue::from(word(k, v))))
@@ -97,12 +95,12 @@ fn by_name(texts: &Texts, what: &What) -> (Paint, String) {
             "snapshot" | "answered" | "held" | "paused" => Paint::Bright,
             _ => Paint::Text,
         };
-        Some((paint, texts.with(&id, &blanks)))
+        Some((paint, texts.with(&id, &args)))
     });
     found.unwrap_or_else(|| (Paint::Text, raw(what)))
 }
 
-/// The rule of the Raft paper by which it happened, if it did by one.
+/// Returns the rule of the Raft paper that caused an event, if any.
 pub fn paper(texts: &Texts, event: &Event) -> Option<String> {
     let rule = match &event.what {
         What::Raft(RaftEvent::State { why, .. } | RaftEvent::Vote { granted: false, why, .. }) => {
@@ -117,7 +115,7 @@ pub fn paper(texts: &Texts, event: &Event) -> Option<String> {
     texts.find(&format!("paper-{rule}"))
 }
 
-/// A field's value in words.
+/// Formats the value of a field.
 fn word(field: &str, value: &Value) -> String {
     match value {
         Value::Number(bytes) if field == "bytes" => size(bytes.as_u64().unwrap_or(0)),
@@ -132,7 +130,7 @@ fn word(field: &str, value: &Value) -> String {
 
 type Say<'a> = dyn Fn(&str, &[(&str, &str)]) -> String + 'a;
 
-/// The plain value, for happenings that have no words here.
+/// Formats an event that has no message.
 fn raw(what: &What) -> String {
     serde_json::to_string(what)
         .unwrap_or_default()
@@ -140,7 +138,7 @@ fn raw(what: &What) -> String {
         .replace([':', ','], " ")
 }
 
-/// How a process ended; of one that another process started nobody knows.
+/// Describes how a process ended. The reason is unknown if the keeper did not start the process.
 pub fn ended(say: &Say<'_>, how: &str) -> String {
     match how.rsplit_once(' ') {
         Some(("exited with", code)) => say("ev-exited", &[("code", code)]),
@@ -150,22 +148,22 @@ pub fn ended(say: &Say<'_>, how: &str) -> String {
     }
 }
 
-/// A happening of a volume whose fields are lists or figures.
-fn volume(say: &Say<'_>, happening: &VolumeEvent) -> Option<(Paint, String)> {
-    Some(match happening {
+/// Describes the volume events whose fields need special formatting.
+fn volume(say: &Say<'_>, event: &VolumeEvent) -> Option<(Paint, String)> {
+    Some(match event {
         VolumeEvent::Connection { brick, up: false, .. } => {
             (Paint::Bad, say("ev-volume-disconnected", &[("brick", brick)]))
         }
         VolumeEvent::Task { progress } => {
             let (files, seen) = (progress.files.to_string(), progress.scanned.to_string());
-            let blanks = [("volume", progress.volume.as_str()), ("files", &files), ("seen", &seen)];
-            (Paint::Text, say("ev-volume-task", &blanks))
+            let args = [("volume", progress.volume.as_str()), ("files", &files), ("seen", &seen)];
+            (Paint::Text, say("ev-volume-task", &args))
         }
         _ => return None,
     })
 }
 
-/// A link's rule in words.
+/// Describes the rule of a link.
 pub fn rule(say: &Say<'_>, rule: &LinkRule) -> String {
     let mut words = Vec::new();
     if rule.cut {
@@ -186,10 +184,10 @@ pub fn rule(say: &Say<'_>, rule: &LinkRule) -> String {
     if words.is_empty() { say("rule-clear", &[]) } else { words.join("  ") }
 }
 
-fn raft(texts: &Texts, say: &Say<'_>, happening: &RaftEvent) -> Option<(Paint, String)> {
+fn raft(texts: &Texts, say: &Say<'_>, event: &RaftEvent) -> Option<(Paint, String)> {
     let n = |n: &u64| n.to_string();
     let why = |why: &str| texts.find(&format!("why-{why}")).unwrap_or_else(|| why.to_owned());
-    Some(match happening {
+    Some(match event {
         RaftEvent::Booted { term, log, .. } => {
             let last = log.last().map_or(0, |e| e.index);
             (Paint::Good, say("ev-booted", &[("term", &n(term)), ("last", &n(&last))]))
@@ -212,9 +210,8 @@ fn raft(texts: &Texts, say: &Say<'_>, happening: &RaftEvent) -> Option<(Paint, S
             (Paint::Good, say("ev-vote", &[("term", &n(term)), ("candidate", candidate)]))
         }
         RaftEvent::Vote { term, candidate, why: reason, .. } => {
-            let blanks =
-                [("term", n(term)), ("candidate", candidate.clone()), ("why", why(reason))];
-            (Paint::Bad, say("ev-no-vote", &blanks.each_ref().map(|(k, v)| (*k, v.as_str()))))
+            let args = [("term", n(term)), ("candidate", candidate.clone()), ("why", why(reason))];
+            (Paint::Bad, say("ev-no-vote", &args.each_ref().map(|(k, v)| (*k, v.as_str()))))
         }
         RaftEvent::Votes { from } => {
             let names: Vec<&str> = from.iter().map(String::as_str).collect();
@@ -234,7 +231,7 @@ fn raft(texts: &Texts, say: &Say<'_>, happening: &RaftEvent) -> Option<(Paint, S
     })
 }
 
-/// Entries as `7: SET x 5`, by their index.
+/// Formats entries with their indexes: `7: SET x 5`.
 fn listed(entries: &[EntryView]) -> String {
     let one = |e: &EntryView| format!("{}: {}", e.index, e.text);
     match entries {

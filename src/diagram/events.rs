@@ -10,10 +10,11 @@ use crate::world::event::{Link, Process};
 use crate::world::raft::{Era, Node};
 use crate::world::{Event, EventId, Name, What, World};
 
-/// How long a refusal is what one asks about, in microseconds.
+/// How long "why" prefers a refusal to later events, in microseconds.
 const FRESH: u64 = 20_000_000;
 
-/// Whether one would tell it: elections, entries, faults, commands; not each message and each tick.
+/// Returns whether an event is worth listing. Elections, entries, faults and commands are; single
+/// messages and timer ticks are not.
 pub fn is_story(event: &Event) -> bool {
     use crate::container::ContainerEvent as Container;
     use crate::raft::RaftEvent::{Applied, Committed, Progress, State, Timer, Votes};
@@ -24,7 +25,7 @@ pub fn is_story(event: &Event) -> bool {
         What::Raft(State { why, .. }) => !["boot", "watched"].contains(&why.as_str()),
         What::Disk(_) | What::Opened { .. } => false,
         What::Volume(VolumeEvent::Pool { .. } | VolumeEvent::Connection { up: true, .. }) => false,
-        // What the course itself does is no part of what happened.
+        // Hide the commands that the lab runs for its own setup and checks.
         What::Command { by, .. } => by != "check",
         What::Container(event) => matches!(
             event,
@@ -41,7 +42,8 @@ pub fn is_story(event: &Event) -> bool {
     }
 }
 
-/// Whether it decides something: who leads and who cannot, what stays and what does not, which copy is whole again.
+/// Returns whether an event is a key moment: it decides who leads, which entries or files survive,
+/// or which copy is current.
 pub fn decides(world: &World, event: &Event) -> bool {
     use crate::raft::RaftEvent::{Committed, Refused, State, Truncated, Vote};
     use crate::volume::VolumeEvent::{Healed, SplitBrain};
@@ -54,11 +56,12 @@ pub fn decides(world: &World, event: &Event) -> bool {
         {
             true
         }
-        // Who stood for election, and hears that another has won.
+        // A candidate learns that another node has won.
         What::Raft(State { role: Role::Follower, voted_for, why, .. }) => {
             why == "found_leader" && voted_for.as_ref() == Some(&event.who)
         }
-        // The no-op of a new term commits what older ones left, if nobody knows that yet.
+        // The no-op of a new term also commits older entries. That is news only if no node knew
+        // them to be committed.
         What::Raft(Committed { index }) => world.raft.nodes.get(&event.who).is_some_and(|node| {
             let is_new = |entry: &EntryView| {
                 let knows = |(name, other): (&Name, &Node)| {
@@ -78,12 +81,12 @@ pub fn decides(world: &World, event: &Event) -> bool {
     }
 }
 
-/// The last entry up to an index that somebody wrote.
+/// Returns the last entry at or before `index` that is not a no-op.
 pub fn written(node: &Node, index: Index) -> Option<&EntryView> {
     node.log.iter().rfind(|entry| entry.index <= index && entry.text != "no-op")
 }
 
-/// Whether somebody said no.
+/// Returns whether an event is a refusal or a failed command.
 pub fn refuses(event: &Event) -> bool {
     use crate::raft::RaftEvent::{Refused, Vote};
     match &event.what {
@@ -94,8 +97,9 @@ pub fn refuses(event: &Event) -> bool {
     }
 }
 
-/// What an event stops or lets go on (a process, the way from one to another, the clock), and whether it stops it. A way that is
-/// slow or loses messages stops some.
+/// Returns the thing that an event stops or resumes, and true if it stops it. The key is `[process,
+/// ""]`, `[from, to]` for a link, or `["", ""]` for the clock. A slow or lossy link counts as
+/// stopped.
 pub(super) fn stops(event: &Event) -> Option<([&str; 2], bool)> {
     match &event.what {
         What::Process(Process::Recipe(_)) => None,
@@ -108,12 +112,15 @@ pub(super) fn stops(event: &Event) -> Option<([&str; 2], bool)> {
     }
 }
 
-/// What one asks about who asks why: a refusal until something else was decided, else what happened last and has a cause; of the
-/// nodes, which hear heartbeats all the time, only what was decided, and who stands for election. If a node is `chosen`, of that one.
+/// Returns the event that "why" should explain, optionally restricted to the `chosen` node.
+///
+/// A recent refusal comes first, unless a key moment followed it. Next is the latest event with a
+/// known cause. Raft events count only if they are key moments or candidacies, because heartbeats
+/// cause events all the time.
 pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> {
     let about = |event: &&Event| is_story(event) && chosen.is_none_or(|name| event.who == *name);
     let story = || world.recent.iter().rev().take_while(|event| !event.what.renews()).filter(about);
-    // Who stopped or cut off a node since asks about that.
+    // If the user has since stopped or disconnected a node, they are asking about that.
     let breaks = |event: &Event| {
         stops(event).is_some_and(|([who, _], _)| world.raft.nodes.contains_key(who))
     };

@@ -1,4 +1,5 @@
-//! What goes on, and why, in two sentences; by the rules of the Raft paper, from the world and what happened last.
+//! Composes the caption of the Raft diagram: what is happening and why, in terms of the rules of
+//! the Raft paper.
 
 use fluent_bundle::FluentValue;
 
@@ -13,23 +14,23 @@ use crate::world::event::LinkRule;
 use crate::world::raft::Node;
 use crate::world::{Event, Name, What, World};
 
-/// How long the name of what was done is shown, in microseconds.
+/// How long the command equivalent of a key is shown, in microseconds.
 const DONE: u64 = 6_000_000;
 
-/// What stands over the picture.
+/// The caption of a diagram.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Sentences {
-    /// The most important, stressed.
+    /// The most important fact, shown in bold.
     pub head: String,
-    /// What goes on.
+    /// The rest of the headline.
     pub rest: String,
     pub why: String,
 }
 
-type Blanks<'a> = &'a [(&'a str, FluentValue<'a>)];
+type Args<'a> = &'a [(&'a str, FluentValue<'a>)];
 
-/// The sentences for the world as it is. Where there is no reason to tell, how a message is let go that is held; but not if the guide has
-/// something else done next.
+/// Returns the caption for the current state. If there is no reason to give, explains how to
+/// deliver a held message, unless the guide suggests another command.
 pub fn sentences(scene: &Scene<'_>) -> Sentences {
     let (said, world) = (now(scene), scene.world);
     let mut held = world
@@ -40,18 +41,18 @@ pub fn sentences(scene: &Scene<'_>) -> Sentences {
     match held.next().filter(|_| said.why.is_empty() && scene.guidance.may_suggest_delivery) {
         None => said,
         Some(first) => {
-            let blanks =
+            let args =
                 [("held", (1 + held.count()).into()), ("id", first.message.id.as_str().into())];
-            Sentences { why: scene.texts.with("say-held", &blanks), ..said }
+            Sentences { why: scene.texts.with("say-held", &args), ..said }
         }
     }
 }
 
-/// What goes on.
+/// Describes the current state of the cluster.
 fn now(scene: &Scene<'_>) -> Sentences {
     let world = scene.world;
-    let say = |id: &str, blanks: Blanks<'_>| {
-        if id.is_empty() { String::new() } else { scene.texts.with(id, blanks) }
+    let say = |id: &str, args: Args<'_>| {
+        if id.is_empty() { String::new() } else { scene.texts.with(id, args) }
     };
     let of = |role| {
         let mut nodes: Vec<(&Name, &Node)> = world
@@ -66,20 +67,20 @@ fn now(scene: &Scene<'_>) -> Sentences {
     let (leaders, candidates) = (of(Role::Leader), of(Role::Candidate));
     let (need, all) = (node_state::majority(world), world.raft.nodes.len());
     let numbers = [("need", need.into()), ("all", all.into())];
-    // Who is cut off asks again and again, and nobody else hears of it.
+    // An isolated candidate keeps starting elections without affecting the leader.
     if let ([(name, _), ..], [(leader, leads), ..]) = (&candidates[..], &leaders[..])
         && reaches(world, name) < need
         && reaches(world, leader) >= need
     {
-        let blanks = [("leader", leader.as_str().into()), ("term", leads.term.into())];
-        let vain = [
+        let args = [("leader", leader.as_str().into()), ("term", leads.term.into())];
+        let isolated = [
             ("who", name.as_str().into()),
             ("reaches", reaches(world, name).into()),
             ("all", all.into()),
         ];
         return Sentences {
-            head: say("say-leads", &blanks),
-            rest: say("say-vain", &vain),
+            head: say("say-leads", &args),
+            rest: say("say-vain", &isolated),
             why: String::new(),
         };
     }
@@ -91,20 +92,21 @@ fn now(scene: &Scene<'_>) -> Sentences {
         [] => {
             let running = world.raft.nodes.keys().filter(|name| world.runs(name)).count();
             let rest = if running < need { "say-too-few" } else { "say-who-stands" };
-            let blanks = [("running", running.into()), ("need", need.into()), ("all", all.into())];
+            let args = [("running", running.into()), ("need", need.into()), ("all", all.into())];
             let gone = world.raft.eras.last().filter(|era| !world.runs(&era.leader));
             let why = gone.map_or(String::new(), |era| {
                 say("say-leader-gone", &[("leader", era.leader.as_str().into())])
             });
-            Sentences { head: say("say-nobody", &[]), rest: say(rest, &blanks), why }
+            Sentences { head: say("say-nobody", &[]), rest: say(rest, &args), why }
         }
         [(new, leads), (old, led), ..] => {
             let parted =
                 partition::groups(world).iter().any(|g| g.contains(old) && !g.contains(new));
-            // Written by the old leader where another entry is committed already.
+            // The old leader accepted this entry at an index where another entry is already
+            // committed.
             let doomed = led.log.iter().rfind(|entry| world.raft.fate(entry) == Some(false));
             let entry = doomed.map_or("", |e| e.text.as_str());
-            let blanks = [
+            let args = [
                 ("new", new.as_str().into()),
                 ("newterm", leads.term.into()),
                 ("old", old.as_str().into()),
@@ -117,13 +119,13 @@ fn now(scene: &Scene<'_>) -> Sentences {
                 false => "say-old-hears",
             };
             let head = say("say-two", &[("count", leaders.len().into())]);
-            Sentences { head, rest: say("say-two-terms", &blanks), why: say(why, &blanks) }
+            Sentences { head, rest: say("say-two-terms", &args), why: say(why, &args) }
         }
-        [(name, leader)] => reign(scene, name, leader),
+        [(name, leader)] => single_leader(scene, name, leader),
     }
 }
 
-/// What was done last, if it was by a key, in the words of the shell; for a while. Who reads a report has no keys.
+/// Returns the `lab` command for the user's last action, if it was a recent key press.
 pub fn done<'a>(scene: &Scene<'a>) -> Option<&'a str> {
     let last = scene.world.recent.iter().rev().find(|event| event.what.is_act());
     match &last.filter(|event| scene.now < event.at + DONE && scene.interactive)?.what {
@@ -132,24 +134,24 @@ pub fn done<'a>(scene: &Scene<'a>) -> Option<&'a str> {
     }
 }
 
-/// What was decided just before the moment of the past that one looks at, or that the picture lingers at.
+/// Returns the caption for a key moment at or just before the displayed moment.
 pub fn decided(scene: &Scene<'_>) -> Option<Sentences> {
     let event = scene.history.decided(scene.moment?)?;
     let rest = verdict(scene, event).unwrap_or_else(|| describe(&scene.texts, event).1);
     Some(Sentences { head: scene.tr("decided"), rest, why: String::new() })
 }
 
-/// What an event decided, if it did, told from the picture of then.
+/// Describes the outcome that `event` decided, if any, using the state at that time.
 pub fn verdict(scene: &Scene<'_>, event: &Event) -> Option<String> {
-    // What is removed was there until then.
+    // For a truncation, use the state before the event, which still contains the removed entries.
     let removes = matches!(event.what, What::Raft(RaftEvent::Truncated { .. }));
     let then = scene.history.at(event.seq - u64::from(removes))?.world;
-    if decides(&then, event) { told(&scene.texts, &then, event) } else { None }
+    if decides(&then, event) { describe_outcome(&scene.texts, &then, event) } else { None }
 }
 
-fn told(texts: &Texts, world: &World, event: &Event) -> Option<String> {
+fn describe_outcome(texts: &Texts, world: &World, event: &Event) -> Option<String> {
     let node = world.raft.nodes.get(&event.who);
-    // What it is about: an entry, or whom.
+    // `about` is the entry or the other node that the sentence names.
     let (id, about) = match &event.what {
         What::Raft(RaftEvent::State { role: Role::Leader, .. }) => {
             ("decided-leader", String::new())
@@ -160,7 +162,7 @@ fn told(texts: &Texts, world: &World, event: &Event) -> Option<String> {
         What::Raft(RaftEvent::State { .. }) => ("decided-steps-down", String::new()),
         What::Raft(RaftEvent::Committed { index }) => {
             let entry = written(node?, *index)?;
-            // An older term's entry is never committed by counting (§5.4.2).
+            // An entry from an earlier term is never committed by counting replicas (§5.4.2).
             (
                 if entry.term < node?.term { "decided-with-noop" } else { "decided-committed" },
                 entry.text.clone(),
@@ -189,7 +191,7 @@ fn told(texts: &Texts, world: &World, event: &Event) -> Option<String> {
         What::Process(_) => ("decided-ended", String::new()),
         _ => return None,
     };
-    let blanks = [
+    let args = [
         ("who", event.who.as_str().into()),
         ("term", node.map_or(0, |node| node.term).into()),
         ("entry", about.as_str().into()),
@@ -198,28 +200,28 @@ fn told(texts: &Texts, world: &World, event: &Event) -> Option<String> {
         ("need", node_state::majority(world).into()),
         ("all", world.raft.nodes.len().into()),
     ];
-    Some(texts.with(id, &blanks))
+    Some(texts.with(id, &args))
 }
 
-/// Somebody asks for votes.
+/// Describes an election in progress.
 fn election(
     scene: &Scene<'_>,
     candidates: &[(&Name, &Node)],
     leads: Option<(&Name, &Node)>,
-    numbers: Blanks<'_>,
+    numbers: Args<'_>,
 ) -> Sentences {
     let (texts, need) = (&scene.texts, node_state::majority(scene.world));
     let running = scene.world.raft.nodes.keys().filter(|name| scene.world.runs(name)).count();
     let term = candidates[0].1.term;
     let rivals: Vec<&str> =
         candidates.iter().filter(|c| c.1.term == term).map(|c| c.0.as_str()).collect();
-    let mut blanks = numbers.to_vec();
-    blanks.extend([
+    let mut args = numbers.to_vec();
+    args.extend([
         ("who", texts.list(&rivals).into()),
         ("next", (term + 1).into()),
         ("running", running.into()),
     ]);
-    // Who runs and has voted will not vote again in this term (§5.2).
+    // A node that is down or has voted will cast no further vote in this term (§5.2).
     let voted = |name: &Name, n: &Node| {
         !scene.world.runs(name) || (n.term == term && n.voted_for.is_some())
     };
@@ -238,23 +240,24 @@ fn election(
         }
         None => texts.get("say-nobody"),
     };
-    // The refusal that one asks about who asks why.
+    // Mention the same refusal that "why" would explain.
     let refused = |event: &&Event| matches!(event.what, What::Raft(RaftEvent::Vote { term: of, granted: false, .. }) if of == term);
     let refusal = matter(scene.world, None).filter(refused);
-    let why = refusal.and_then(|event| told(texts, scene.world, event)).unwrap_or_default();
-    Sentences { head, rest: texts.with(rest, &blanks), why }
+    let why =
+        refusal.and_then(|event| describe_outcome(texts, scene.world, event)).unwrap_or_default();
+    Sentences { head, rest: texts.with(rest, &args), why }
 }
 
-/// That no majority of the nodes runs and is connected, if so.
+/// Returns an explanation if no majority of the nodes is running and connected.
 pub fn missing_majority(scene: &Scene<'_>, world: &World) -> Option<String> {
     let (need, all) = (node_state::majority(world), world.raft.nodes.len());
-    let blanks =
+    let args =
         [("most", node_state::minority(world)?.into()), ("need", need.into()), ("all", all.into())];
-    Some(scene.texts.with("why-majority", &blanks))
+    Some(scene.texts.with("why-majority", &args))
 }
 
-/// One leader, and what it waits for.
-fn reign(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
+/// Describes a cluster with one leader, and what that leader is waiting for.
+fn single_leader(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
     let (world, texts) = (scene.world, &scene.texts);
     let (need, all) = (node_state::majority(world), world.raft.nodes.len());
     let reaches = reaches(world, name);
@@ -263,18 +266,18 @@ fn reign(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
     let entry = node_state::counted(world, leader).filter(is_open);
     let older = leader.log.iter().filter(is_open).rfind(|entry| entry.term < leader.term);
     let others = || world.raft.nodes.keys().filter(|other| *other != name && world.runs(other));
-    let deaf = others().filter(|to| {
+    let unreached = others().filter(|to| {
         matches!(
             world.links.rule(name, to),
             LinkRule { cut: true, .. } | LinkRule { held: true, .. }
         )
     });
-    let deaf: Vec<&str> = deaf.map(String::as_str).collect();
-    // Who has all and has not said so yet is not behind.
+    let unreached: Vec<&str> = unreached.map(String::as_str).collect();
+    // Compare the real logs: a follower that has not acknowledged yet is not behind.
     let newest = |node: &Node| node.entry(leader.last()).map_or(0, |entry| entry.term);
     let behind = others().find(|peer| newest(&world.raft.nodes[*peer]) != newest(leader));
     let held = world.links.flying.iter().any(|f| f.held || world.frozen);
-    let blanks: [(&str, FluentValue<'_>); 10] = [
+    let args: [(&str, FluentValue<'_>); 10] = [
         ("leader", name.into()),
         ("term", leader.term.into()),
         ("need", need.into()),
@@ -284,7 +287,7 @@ fn reign(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
         ("entry", entry.map_or(String::new(), |entry| named(leader, entry)).into()),
         ("older", older.map_or(String::new(), |entry| named(leader, entry)).into()),
         ("peer", behind.map_or("", String::as_str).into()),
-        ("deaf", texts.list(&deaf).into()),
+        ("deaf", texts.list(&unreached).into()),
     ];
     let rule = match entry {
         _ if older.is_some() => "say-older-why",
@@ -297,18 +300,20 @@ fn reign(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
         Some(entry) if entry.term < leader.term => ("say-older", rule),
         Some(_) if have < need => ("say-copies", rule),
         Some(_) => ("say-counts", rule),
-        None if deaf.iter().any(|to| world.links.rule(name, to).cut) => ("say-cut", "say-deaf"),
-        None if !deaf.is_empty() => ("say-hold", "say-deaf"),
+        None if unreached.iter().any(|to| world.links.rule(name, to).cut) => {
+            ("say-cut", "say-deaf")
+        }
+        None if !unreached.is_empty() => ("say-hold", "say-deaf"),
         None if held => ("say-committed", ""),
         None if behind.is_some() => ("say-committed", "say-behind"),
         None if world.frozen => ("say-committed", "say-frozen"),
         None => ("say-committed", "say-heartbeats"),
     };
-    let why = if why.is_empty() { String::new() } else { texts.with(why, &blanks) };
-    Sentences { head: texts.with("say-leads", &blanks), rest: texts.with(rest, &blanks), why }
+    let why = if why.is_empty() { String::new() } else { texts.with(why, &args) };
+    Sentences { head: texts.with("say-leads", &args), rest: texts.with(rest, &args), why }
 }
 
-/// An entry by its command; where that stands in the log more than once, with its index.
+/// Names an entry by its command, adding its index if the log contains that command more than once.
 fn named(leader: &Node, entry: &EntryView) -> String {
     let again =
         leader.log.iter().any(|other| other.index != entry.index && other.text == entry.text);

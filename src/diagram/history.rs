@@ -1,5 +1,7 @@
-//! The past: every event since the watch began, in pieces that each begin with the whole picture, so that any moment can be
-//! looked at again without folding more than a piece. The oldest pieces are forgotten.
+//! The history of a world since the screen started watching it.
+//!
+//! Events are stored in segments that each begin with a snapshot, so rebuilding any moment replays
+//! at most one segment. The oldest segments are dropped.
 
 use std::collections::VecDeque;
 use std::mem::discriminant;
@@ -12,82 +14,82 @@ use crate::world::{Event, World};
 use super::events::decides;
 use super::recent_traffic::Pulse;
 
-/// Events of a piece at least, and how many pieces are kept.
-const PIECE: usize = 500;
-const PIECES: usize = 40;
-/// What is decided so soon after another of its kind belongs to it, in microseconds.
+/// The minimum number of events in a segment, and the number of segments kept.
+const SEGMENT_EVENTS: usize = 500;
+const SEGMENTS: usize = 40;
+/// Key moments of the same kind within this many microseconds form one series.
 const SERIES: u64 = 3_000_000;
-/// How long a decision is told, in microseconds.
+/// How long the caption describes a key moment, in microseconds.
 const DECIDED: u64 = 1_000_000;
-/// So much later the disks are read, in microseconds.
-const READ: u64 = 500_000;
+/// How long after an event the keeper may read the disks, in microseconds.
+const DISK_DELAY: u64 = 500_000;
 
-/// What is remembered.
+/// The recorded history.
 #[derive(Default)]
 pub struct Past {
-    pieces: VecDeque<(World, Vec<Arc<Event>>)>,
-    /// Events of a piece, if more than usual.
-    piece: usize,
-    /// What decided something.
+    segments: VecDeque<(World, Vec<Arc<Event>>)>,
+    /// The number of events in a segment, if larger than the default.
+    segment_events: usize,
+    /// The events that decided an outcome (key moments).
     turns: Vec<Arc<Event>>,
-    /// The last event before the present step.
+    /// The number of the last event before the current step.
     step: u64,
 }
 
-/// One moment that is looked at.
+/// The state of the world at an earlier time.
 pub struct Moment {
-    /// Its last event.
+    /// The number of its last event.
     pub seq: u64,
     /// Its wall time, microseconds since the epoch.
     pub now: u64,
     /// The world as it was.
     pub world: World,
-    /// The links and clocks as they were.
+    /// The messages and clocks at that time.
     pub pulse: Pulse,
 }
 
-/// How the past is played: wall times in microseconds.
+/// A playback of the history. All times are wall times in microseconds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Play {
-    /// When one began to.
+    /// When the playback started.
     pub since: u64,
-    /// From which moment on.
+    /// The first moment to play.
     pub from: u64,
-    /// Up to which.
+    /// The last moment to play.
     pub until: u64,
-    /// How often it was made twice as fast; below 0, half as fast.
+    /// The speed as a power of two: 1 is double speed, and -1 is half speed.
     pub pace: i32,
     pub then: Then,
 }
 
-/// What comes behind what was played.
+/// What happens when a playback ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Then {
-    /// It stands there.
+    /// Stay at the last moment.
     Stands,
-    /// It is now again.
+    /// Jump to the present.
     IsNow,
-    /// It runs until it has caught up.
+    /// Play faster until the present is reached.
     CatchesUp,
 }
 
 impl Play {
-    /// The moment that is due at wall time `now`.
+    /// Returns the time of the moment to display at wall time `now`.
     pub fn now(&self, now: u64) -> u64 {
         let gone = now.saturating_sub(self.since);
         self.from + if self.pace < 0 { gone >> -self.pace } else { gone << self.pace }
     }
 }
 
-/// Whether a message was sent.
+/// Returns whether `event` is the sending of a message.
 pub fn is_message(event: &Event) -> bool {
     matches!(event.what, What::Link(Link::Sent(_)))
 }
 
-/// Whether the same kind of thing happened soon after.
-fn goes_on(one: &Event, other: &Event) -> bool {
+/// Returns whether `other` is of the same kind as `one` and follows soon after it.
+fn continues_series(one: &Event, other: &Event) -> bool {
     let same = match (&one.what, &other.what) {
-        // Each node removes entries of its own.
+        // Each node removes different entries, so truncations never form a series.
         (What::Raft(RaftEvent::Truncated { .. }), _) => false,
         (
             What::Raft(RaftEvent::State { role: one, .. }),
@@ -100,32 +102,33 @@ fn goes_on(one: &Event, other: &Event) -> bool {
 }
 
 impl Past {
-    /// A past of so many events, none of which is forgotten.
+    /// Creates a history that can hold this number of events without dropping any.
     pub fn of(events: usize) -> Self {
-        Self { piece: events / PIECES + 1, ..Self::default() }
+        Self { segment_events: events / SEGMENTS + 1, ..Self::default() }
     }
 
-    /// The watch began, with this picture.
+    /// Restarts the history from a snapshot.
     pub fn begin(&mut self, world: &World) {
-        (self.pieces, self.turns) = ([(world.clone(), Vec::new())].into(), Vec::new());
+        (self.segments, self.turns) = ([(world.clone(), Vec::new())].into(), Vec::new());
         self.step = world.seq;
     }
 
-    /// A step begins; if it does so `anew`, what came of it before is no part of what led to now.
-    pub fn step_begins(&mut self, world: &World, anew: bool) {
-        if anew {
+    /// Marks the start of a step. If the step is being restarted, drops the events of the earlier
+    /// attempt, because they did not lead to the present state.
+    pub fn step_begins(&mut self, world: &World, restarted: bool) {
+        if restarted {
             self.turns.retain(|event| event.seq <= self.step);
-            self.pieces
+            self.segments
                 .iter_mut()
                 .for_each(|(_, events)| events.retain(|event| event.seq <= self.step));
-            self.pieces.retain(|(begin, _)| begin.seq <= self.step);
+            self.segments.retain(|(begin, _)| begin.seq <= self.step);
         } else {
             self.step = world.seq;
         }
-        self.pieces.push_back((world.clone(), Vec::new()));
+        self.segments.push_back((world.clone(), Vec::new()));
     }
 
-    /// Whether the nodes began anew for the present step.
+    /// Returns whether the cluster was replaced during the current step.
     pub fn is_renewed(&self) -> bool {
         self.events()
             .rev()
@@ -133,31 +136,33 @@ impl Past {
             .any(|event| event.what.renews())
     }
 
-    /// An event was folded into the world. Whether it decided something, and is not one of a series; while a stage is `set` that is
-    /// only who leads on it.
-    pub fn see(&mut self, world: &World, event: Arc<Event>, set: bool) -> bool {
-        let Some((_, events)) = self.pieces.back_mut() else { return false };
+    /// Records an event that has been applied to `world`. Returns whether it is a key moment and
+    /// the first of its series. While a step is being prepared, only the election of a leader is a
+    /// key moment.
+    pub fn see(&mut self, world: &World, event: Arc<Event>, preparing: bool) -> bool {
+        let Some((_, events)) = self.segments.back_mut() else { return false };
         let mut turns = decides(world, &event)
-            && (!set
+            && (!preparing
                 || matches!(event.what, What::Raft(RaftEvent::State { role: Role::Leader, .. })));
         if turns {
-            turns = self.turns.last().is_none_or(|last| !goes_on(last, &event));
+            turns = self.turns.last().is_none_or(|last| !continues_series(last, &event));
             self.turns.push(Arc::clone(&event));
         }
         events.push(event);
-        if events.len() >= self.piece.max(PIECE) {
-            self.pieces.push_back((world.clone(), Vec::new()));
-            self.pieces.drain(..self.pieces.len().saturating_sub(PIECES));
+        if events.len() >= self.segment_events.max(SEGMENT_EVENTS) {
+            self.segments.push_back((world.clone(), Vec::new()));
+            self.segments.drain(..self.segments.len().saturating_sub(SEGMENTS));
         }
         turns
     }
 
-    /// All that is remembered, the oldest first.
+    /// Returns all recorded events, the oldest first.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &Event> {
-        self.pieces.iter().flat_map(|(_, events)| events).map(|event| &**event)
+        self.segments.iter().flat_map(|(_, events)| events).map(|event| &**event)
     }
 
-    /// The moment of the next event after `from` that is `wanted`, or the one before; from now on backwards if there is none.
+    /// Returns the moment of the next or previous `wanted` event, starting at event `from`, or at
+    /// the present if `from` is `None`.
     pub fn step(
         &self,
         from: Option<u64>,
@@ -166,7 +171,7 @@ impl Past {
     ) -> Option<Moment> {
         let from = from.unwrap_or(u64::MAX);
         let mut events =
-            self.pieces.iter().flat_map(|(_, events)| events).filter(|event| wanted(event));
+            self.segments.iter().flat_map(|(_, events)| events).filter(|event| wanted(event));
         let found = match forward {
             true => events.find(|event| event.seq > from),
             false => events.rfind(|event| event.seq < from),
@@ -174,12 +179,14 @@ impl Past {
         self.at(found?.seq)
     }
 
-    /// The next event after `from` that decided something, or the one before; from now on backwards if there is none.
+    /// Returns the next or previous key moment, starting at event `from`, or at the present if
+    /// `from` is `None`.
     pub fn turn(&self, from: Option<u64>, forward: bool) -> Option<&Event> {
         let from = from.unwrap_or(u64::MAX);
-        // Of a long series the last one stands for all.
-        let is_last =
-            |i: &usize| self.turns.get(i + 1).is_none_or(|next| !goes_on(&self.turns[*i], next));
+        // The last event of a series represents the whole series.
+        let is_last = |i: &usize| {
+            self.turns.get(i + 1).is_none_or(|next| !continues_series(&self.turns[*i], next))
+        };
         let mut turns = (0..self.turns.len()).filter(is_last).map(|i| &*self.turns[i]);
         if forward {
             turns.find(|event| event.seq > from)
@@ -188,16 +195,17 @@ impl Past {
         }
     }
 
-    /// What was decided at a moment or just before it: the picture tells it, and who asks why hears of it.
+    /// Returns the key moment at or just before `moment`. The caption and the "why" page both
+    /// describe it.
     pub fn decided(&self, moment: &Moment) -> Option<&Event> {
         let last = self.turns.iter().rfind(|event| event.seq <= moment.seq)?;
         (moment.now < last.at.saturating_add(DECIDED)).then_some(last)
     }
 
-    /// The moment at wall time `now`.
+    /// Returns the moment at wall time `now`.
     pub fn when(&self, now: u64) -> Option<Moment> {
         let last = self
-            .pieces
+            .segments
             .iter()
             .rev()
             .flat_map(|(_, events)| events.iter().rev())
@@ -205,26 +213,26 @@ impl Past {
         Some(Moment { now, ..self.at(last.seq)? })
     }
 
-    /// The first moment that is remembered.
+    /// Returns the earliest recorded moment.
     pub fn first(&self) -> Option<Moment> {
-        self.at(self.pieces.front()?.0.seq)
+        self.at(self.segments.front()?.0.seq)
     }
 
-    /// The last one.
+    /// Returns the latest recorded moment.
     pub fn last(&self) -> Option<Moment> {
         self.at(u64::MAX)
     }
 
-    /// The moment of the event with this number.
+    /// Returns the moment of the event numbered `seq`.
     pub fn at(&self, seq: u64) -> Option<Moment> {
         let (begin, events) =
-            self.pieces.iter().rfind(|(begin, _)| begin.seq < seq).or(self.pieces.front())?;
+            self.segments.iter().rfind(|(begin, _)| begin.seq < seq).or(self.segments.front())?;
         let (mut world, mut pulse, mut now) = (begin.clone(), Pulse::default(), begin.at);
         pulse.begin(begin);
         for event in events.iter().take_while(|event| event.seq <= seq) {
             world.apply(event);
             pulse.see(event);
-            // A message is seen in the middle of its way.
+            // Show a message halfway along its path.
             let half = if let What::Link(Link::Sent(m)) = &event.what {
                 world.flight_us(&m.from, &m.to) / 2
             } else {
@@ -233,9 +241,10 @@ impl Past {
             now = event.at.saturating_add(half);
         }
         let seq = world.seq;
-        // What came of it on the disks was read a little later.
-        let is_read =
-            |event: &&Arc<Event>| matches!(event.what, What::Disk(_)) && event.at < now + READ;
+        // The event's effect on the disks was read slightly later: include it.
+        let is_read = |event: &&Arc<Event>| {
+            matches!(event.what, What::Disk(_)) && event.at < now + DISK_DELAY
+        };
         events
             .iter()
             .skip_while(|event| event.seq <= seq)

@@ -1,5 +1,5 @@
-//! A plate for the last row of a hall: the name in squares of two cells, which every terminal can draw, and beside it role and
-//! term.
+//! A node box for presentation mode. The name is drawn in large pixels of two cells each, which
+//! every terminal can display, with the role and term beside it.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -10,7 +10,7 @@ use super::node_state::Face;
 use super::scene::Scene;
 use super::theme::Paint;
 
-/// The digits, three squares wide and five high: a row is three bits.
+/// Bitmaps of the digits, three pixels wide and five high.
 const DIGITS: [[u8; 5]; 10] = [
     [7, 5, 5, 5, 7],
     [2, 6, 2, 2, 7],
@@ -25,8 +25,9 @@ const DIGITS: [[u8; 5]; 10] = [
 ];
 const N: [u8; 5] = [0, 7, 5, 5, 5];
 
-/// Writes on a plate that has its ground already; `first` is the style of its first row.
-pub fn stand(
+/// Draws the contents of a box whose background is already filled. `first` is the style of its
+/// first row.
+pub fn draw(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
     name: &str,
@@ -35,20 +36,20 @@ pub fn stand(
 ) {
     let y = area.y + (area.height - 5) / 2;
     let x = self::name(canvas, (area.x + 2, y), name, ground);
-    let room = area.right().saturating_sub(x + 2);
+    let space = area.right().saturating_sub(x + 2);
     let term = scene.texts.with("plate-term", &[("term", face.term.into())]);
     let bold = Modifier::BOLD;
-    // A candidate's first row is lit.
+    // A candidate's first row is highlighted.
     let role = if face.light == Some(Light::Top) { first } else { ground };
-    canvas.fit(x, y, room, &face.role, role.add_modifier(bold));
-    canvas.fit(x, y + 1, room, &term, ground.add_modifier(bold));
-    // Who voted, or the log; and the timer.
+    canvas.fit(x, y, space, &face.role, role.add_modifier(bold));
+    canvas.fit(x, y + 1, space, &term, ground.add_modifier(bold));
+    // Only the votes, the log and the timer are readable from a distance.
     let seen = face.parts.iter().filter(|part| !matches!(part, Part::Words(..)));
     for (part, y) in seen.zip(y + 3..) {
         node_box::part(
             canvas,
             (x, y),
-            room,
+            space,
             part,
             face.term,
             (ground, face.light == Some(Light::Whole)),
@@ -56,7 +57,7 @@ pub fn stand(
     }
 }
 
-/// The same of a node that is down, in its outline.
+/// Draws the contents of the outline of a node that is down.
 pub fn down(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect) {
     let x = self::name(
         canvas,
@@ -72,11 +73,11 @@ pub fn down(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect) 
     );
 }
 
-/// The name in squares; gives the column behind it.
+/// Draws a name in large pixels. Returns the column after it.
 pub fn name(canvas: &mut Canvas<'_>, (mut x, y): (u16, u16), name: &str, on: Style) -> u16 {
     let square = match canvas.theme.grounds() {
         true => Style { bg: on.fg, ..on },
-        // On a plate that is lit they are dark.
+        // On a highlighted box, the pixels are dark.
         false if on.add_modifier.contains(Modifier::REVERSED) => {
             Style::new().remove_modifier(Modifier::REVERSED)
         }

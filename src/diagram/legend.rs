@@ -1,4 +1,4 @@
-//! Every sign and its meaning, drawn with the pieces of the picture itself.
+//! The legend: each symbol of the Raft diagram and its meaning, drawn by the diagram's own code.
 
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
@@ -11,10 +11,10 @@ use super::scene::Scene;
 use super::theme::Paint;
 use crate::raft::Term;
 
-/// The term of the examples.
+/// The term used in the examples.
 const TERM: Term = 2;
 
-/// Draws them; 78 columns and 20 rows are enough.
+/// Draws the legend, which needs 78 columns and 20 rows.
 pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     let texts = &scene.texts;
     let area = canvas.area;

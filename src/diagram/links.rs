@@ -1,4 +1,4 @@
-//! What is between the plates: ways, the messages on them, and what is wrong with a link.
+//! Draws the links between node boxes: their paths, the messages on them, and their faults.
 
 use std::collections::BTreeMap;
 
@@ -17,24 +17,24 @@ use super::theme::Paint;
 use super::width::columns;
 use crate::world::event::LinkRule;
 
-/// Where a way that is cut ends: its share.
+/// The fraction of its path at which a cut link ends.
 const GAP: f64 = 0.65;
 
-/// A text that lies over the dots.
+/// A label that is drawn over the dots.
 struct Pill {
     at: Rect,
     text: String,
     style: Style,
 }
 
-/// What is drawn, and where the plates are.
+/// The state of one drawing pass: the positions of the boxes and the labels placed so far.
 struct Traffic<'a> {
     scene: &'a Scene<'a>,
     grounds: &'a [Ground],
     pills: Vec<Pill>,
 }
 
-/// Draws everything between the plates.
+/// Draws everything between the node boxes.
 pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, grounds: &[Ground]) {
     let mut traffic = Traffic { scene, grounds, pills: Vec::new() };
     traffic.leaders(canvas);
@@ -47,7 +47,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, grounds: &[Ground]) {
 }
 
 impl Traffic<'_> {
-    /// The way between two nodes on the same ground.
+    /// Returns the path between two nodes, if they are in the same partition.
     fn way(&self, from: &str, to: &str) -> Option<Way> {
         let ground = self.grounds.iter().find(|g| g.plates.iter().any(|p| p.0 == from))?;
         let place = |name: &str| ground.plates.iter().find(|p| p.0 == name).map(|p| p.1);
@@ -56,7 +56,8 @@ impl Traffic<'_> {
         Some(Way::new(place(from)?, place(to)?, &others, ground.area))
     }
 
-    /// From a leader to its followers there is always a way. At full speed it is lit, for heartbeats pass all the time.
+    /// Draws the paths from each leader to the other nodes. At full speed they are solid, because
+    /// heartbeats pass continuously.
     fn leaders(&self, canvas: &mut Canvas<'_>) {
         let world = self.scene.world;
         let leads =
@@ -68,7 +69,7 @@ impl Traffic<'_> {
                     Some(way) if lit => dense(canvas, &way, 1.0, Paint::Half(leader.term)),
                     Some(way) => self.sparse(canvas, &way, (from, to)),
                     None if world.is_fast() => {
-                        self.strand(canvas, from, to, Paint::Lit(leader.term))
+                        self.draw_to_boundary(canvas, from, to, Paint::Lit(leader.term))
                     }
                     None => {}
                 }
@@ -76,7 +77,7 @@ impl Traffic<'_> {
         }
     }
 
-    /// What a link does to its messages stands on it.
+    /// Labels each link that has a fault.
     fn rules(&mut self, canvas: &mut Canvas<'_>) {
         let texts = &self.scene.texts;
         for (from, to, rule) in &self.scene.world.links.rules {
@@ -100,7 +101,8 @@ impl Traffic<'_> {
         }
     }
 
-    /// One pill a way and direction, the newest that says something. An answer takes the place of its question.
+    /// Draws one label per link and direction, for the newest message that is not a heartbeat. A
+    /// reply replaces its request.
     fn messages(&mut self, canvas: &mut Canvas<'_>) {
         let (world, scene) = (self.scene.world, self.scene);
         let (held, moving): (Vec<_>, Vec<_>) = self
@@ -135,7 +137,7 @@ impl Traffic<'_> {
             let (text, style) = flight.said.pill(&scene.texts, scene.theme, term);
             let trail = flight.said.trail(term);
             let Some(way) = self.way(from, to) else {
-                self.strand(canvas, from, to, trail);
+                self.draw_to_boundary(canvas, from, to, trail);
                 continue;
             };
             self.sparse(canvas, &way, (from, to));
@@ -144,7 +146,7 @@ impl Traffic<'_> {
                     let share = self.pill(&way, *share, &text, style);
                     dense(canvas, &way, share, trail);
                 }
-                // Where the link is cut, that stands there already.
+                // A cut link already has its cross.
                 _ if world.links.rule(from, to).cut => dense(canvas, &way, GAP, trail),
                 _ => {
                     let style = self.scene.of(Paint::Bad).add_modifier(Modifier::BOLD);
@@ -155,19 +157,20 @@ impl Traffic<'_> {
         }
     }
 
-    /// What is held waits at the door of whom it is for, under the name that `lab deliver` takes; of `count` on one way the oldest, which
-    /// goes first. What the guide lets go next is lit.
+    /// Draws a held message next to its recipient, with the id that `lab deliver` takes. `flight`
+    /// is the oldest of `count` messages on its link, so it is delivered first. The message that
+    /// the guide delivers next is highlighted.
     fn waits(&mut self, flight: &Flight, count: usize) {
         let (scene, to) = (self.scene, &flight.message.to);
-        let door = |ground: &Ground| {
+        let recipient = |ground: &Ground| {
             Some((ground.area, ground.plates.iter().find(|plate| plate.0 == *to)?.1))
         };
-        let door = self
+        let recipient = self
             .grounds
             .iter()
-            .find_map(door)
+            .find_map(recipient)
             .filter(|_| self.scene.world.may_arrive(&flight.message));
-        let Some((ground, door)) = door else { return };
+        let Some((ground, recipient)) = recipient else { return };
         let next = &scene.guidance.suggested;
         let is_next = next.ends_with(&format!("--from {} --to {to}", flight.message.from));
         let (ink, paint) = if is_next || !next.contains(" --to ") {
@@ -176,17 +179,17 @@ impl Traffic<'_> {
             (Paint::Text, Paint::Raised)
         };
         let more = if count > 1 { format!("+{} ", count - 1) } else { String::new() };
-        // From the last row nobody reads a name; what goes next is enough.
+        // An audience cannot read ids, so label only the next message.
         let text = match scene.presenting {
             false => format!(" {} {more}", flight.waits(&scene.texts)),
             true if is_next => format!(" ▮▮ {} ", flight.said.words(&scene.texts)),
             true => " ▮▮ ".into(),
         };
         let width = u16::try_from(columns(&text)).unwrap_or(u16::MAX);
-        let x = door.x.min(ground.right().saturating_sub(width)).max(ground.x);
+        let x = recipient.x.min(ground.right().saturating_sub(width)).max(ground.x);
         let plates = self.grounds.iter().flat_map(|ground| &ground.plates).map(|plate| plate.1);
         let taken: Vec<Rect> = self.pills.iter().map(|pill| pill.at).chain(plates).collect();
-        let mut rows = (door.bottom()..ground.bottom()).chain((ground.y..door.y).rev());
+        let mut rows = (recipient.bottom()..ground.bottom()).chain((ground.y..recipient.y).rev());
         let at = rows.find_map(|y| {
             let at = Rect { x, y, width, height: 1 };
             (!taken.iter().any(|taken| taken.intersects(at))).then_some(at)
@@ -195,7 +198,7 @@ impl Traffic<'_> {
         self.pills.extend(at.map(|at| Pill { at, text, style }));
     }
 
-    /// A way on which nothing travels now, or not yet. A cut leaves a gap before who hears nothing.
+    /// Draws an idle path as sparse dots. A cut link stops short of the recipient.
     fn sparse(&self, canvas: &mut Canvas<'_>, way: &Way, (from, to): (&str, &str)) {
         let (style, mut last) = (canvas.theme.of(Paint::Way), f64::MIN);
         let mut gone = 0.0;
@@ -210,8 +213,8 @@ impl Traffic<'_> {
         }
     }
 
-    /// Lays a pill on a way, where it hides no other; gives the share of the way behind it. Where there is no room for its
-    /// text, it has less of it: the first word, which is a sign.
+    /// Places a label on a path without covering another label, and returns its position as a
+    /// fraction of the path. If the text does not fit, uses only its first word.
     fn pill(&mut self, way: &Way, share: f64, text: &str, style: Style) -> f64 {
         let plates = self.grounds.iter().flat_map(|ground| &ground.plates).map(|plate| plate.1);
         let taken: Vec<Rect> = self.pills.iter().map(|pill| pill.at).chain(plates).collect();
@@ -228,16 +231,17 @@ impl Traffic<'_> {
         share
     }
 
-    /// A message that runs into a partition: straight to the shore of its ground.
-    fn strand(&self, canvas: &mut Canvas<'_>, from: &str, to: &str, paint: Paint) {
+    /// Draws a message to another partition as a straight line to the edge of the sender's
+    /// partition.
+    fn draw_to_boundary(&self, canvas: &mut Canvas<'_>, from: &str, to: &str, paint: Paint) {
         let at = |name: &str| {
             let ground = self.grounds.iter().find(|g| g.plates.iter().any(|p| p.0 == name))?;
             Some((ground.area, ground.plates.iter().find(|p| p.0 == name)?.1))
         };
-        let (Some((shore, plate)), Some((other, _))) = (at(from), at(to)) else { return };
+        let (Some((own_area, plate)), Some((other, _))) = (at(from), at(to)) else { return };
         let (start, end) = match () {
-            () if other.x > shore.x => (plate.right(), shore.right() + 1),
-            () if other.x < shore.x => (plate.x - 1, shore.x - 2),
+            () if other.x > own_area.x => (plate.right(), own_area.right() + 1),
+            () if other.x < own_area.x => (plate.x - 1, own_area.x - 2),
             () => return,
         };
         let y = plate.y + 1;
@@ -251,7 +255,7 @@ impl Traffic<'_> {
     }
 }
 
-/// The trail behind a message: dense, and brighter towards it.
+/// Draws the solid trail behind a message, brighter towards the message.
 fn dense(canvas: &mut Canvas<'_>, way: &Way, share: f64, paint: Paint) {
     let points = way.until(share);
     for (i, (x, y)) in points.iter().enumerate() {

@@ -1,6 +1,8 @@
-//! The logs: a row an index, a column a node, then the command, once and whole. Where the logs differ at an index, each
-//! entry has a row of its own; one that another has won over is marked, for it will be overwritten. Where there is no room for
-//! them, each plate has the [`newest`] of its own log.
+//! The table of logs: one row per index, one column per node, and then the full command.
+//!
+//! If the logs differ at an index, each entry gets its own row, and an entry that will be
+//! overwritten is marked. If the table does not fit on the screen, each node box shows its
+//! [`newest`] entries instead.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -13,27 +15,28 @@ use crate::raft::{EntryView, Index, Term};
 use crate::world::World;
 use crate::world::raft::Node;
 
-/// The least columns for the command.
+/// The minimum width of the command column.
 const COMMAND: u16 = 12;
-/// How many entries a plate may have room for.
+/// The maximum number of entries in a node box.
 const NEWEST: Index = 5;
 
-/// One row: an entry, and for each node that has it whether it knows that it is committed, or whether it is lost.
+/// One row: an entry, and its status on each node that has it (committed, lost or unconfirmed).
 struct Row<'a> {
     entry: &'a EntryView,
     holders: Vec<Option<Option<bool>>>,
 }
 
-/// The place of an index on every plate.
+/// The cell for one log index in a node box.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cell {
-    /// Its columns.
+    /// Its width, which is the same in every box.
     pub width: usize,
-    /// What the node has there: the end of the command, its term, and whether it is committed or lost.
+    /// The node's entry at that index: its label, its term, and whether it is committed (`true`) or
+    /// lost (`false`).
     pub entry: Option<(String, Term, Option<bool>)>,
 }
 
-/// The newest entries of all logs, as `node` has them: what it lacks is a gap.
+/// Returns the cells of `node` for the newest indexes in the cluster. A missing entry leaves a gap.
 pub fn newest(world: &World, name: &str, node: &Node) -> Vec<Cell> {
     let raft = &world.raft;
     let text = |entry: &EntryView| format!("{}✓", entry.term);
@@ -50,7 +53,8 @@ pub fn newest(world: &World, name: &str, node: &Node) -> Vec<Cell> {
     (last.saturating_sub(NEWEST) + 1..=last).filter_map(place).collect()
 }
 
-/// Whether a node knows an entry of its log to be committed; or it is lost, and the leader that will replace it is heard again.
+/// Returns `Some(true)` if a node knows that its entry is committed, and `Some(false)` if the entry
+/// is lost and the leader that will replace it can reach the node.
 fn known(world: &World, name: &str, node: &Node, entry: &EntryView) -> Option<bool> {
     let wins = |leader: &Node| leader.term > entry.term;
     let hears = || {
@@ -62,7 +66,7 @@ fn known(world: &World, name: &str, node: &Node, entry: &EntryView) -> Option<bo
     world.raft.known(node, entry).filter(|known| *known || hears())
 }
 
-/// The sign of an entry that is committed, lost, or neither yet.
+/// Returns the symbol for a committed, lost or unconfirmed entry.
 fn mark(fate: Option<bool>) -> &'static str {
     match fate {
         Some(true) => "✓",
@@ -75,7 +79,8 @@ fn last(world: &World) -> Index {
     world.raft.nodes.values().map(Node::last).max().unwrap_or(0)
 }
 
-/// The style of a small cell: lit if its matter is settled, else dim. On a lit plate what is settled is dark.
+/// Returns the style of a small cell: bright if it is settled (`sure`), otherwise dim. On a
+/// highlighted box, a settled cell is dark.
 pub fn cell(theme: Theme, term: Term, sure: bool, on_lit: bool) -> Style {
     match (sure, on_lit) {
         (true, false) => theme.on(Paint::Ink, Paint::Lit(term)).add_modifier(Modifier::BOLD),
@@ -84,7 +89,7 @@ pub fn cell(theme: Theme, term: Term, sure: bool, on_lit: bool) -> Style {
     }
 }
 
-/// The style of an entry: committed, lost, or neither yet.
+/// Returns the style of a committed, lost or unconfirmed entry.
 pub fn entry(theme: Theme, term: Term, fate: Option<bool>, on_lit: bool) -> Style {
     match fate {
         Some(false) => theme.on(Paint::Refusal, Paint::Refused),
@@ -92,7 +97,7 @@ pub fn entry(theme: Theme, term: Term, fate: Option<bool>, on_lit: bool) -> Styl
     }
 }
 
-/// Draws the logs below a headline; the newest entry is at the bottom.
+/// Draws the table below a header row, with the newest entry at the bottom.
 pub fn draw(canvas: &mut Canvas<'_>, world: &World, texts: &Texts) {
     let (theme, area) = (canvas.theme, canvas.area);
     let nodes = &world.raft.nodes;
@@ -108,11 +113,11 @@ pub fn draw(canvas: &mut Canvas<'_>, world: &World, texts: &Texts) {
         canvas.fit(column(i) + inset, area.y, wide, name, theme.of(Paint::Dim));
     }
     let text = column(nodes.len()) + 1;
-    let room = area.right().saturating_sub(text + 1).max(1);
+    let space = area.right().saturating_sub(text + 1).max(1);
     let height = usize::from(area.height.saturating_sub(1));
     let rows = last_rows(world, height);
     let lines: Vec<(Option<&Row<'_>>, &str)> =
-        rows.iter().flat_map(|row| wrapped(row, room.into())).collect();
+        rows.iter().flat_map(|row| wrapped(row, space.into())).collect();
     let lines = &lines[lines.len().saturating_sub(height)..];
     for ((row, words), y) in lines.iter().zip(area.y + 1..) {
         if let Some(row) = row {
@@ -139,7 +144,7 @@ pub fn draw(canvas: &mut Canvas<'_>, world: &World, texts: &Texts) {
     }
 }
 
-/// What lit and dark mean.
+/// Draws the key to the bright and dim cells.
 fn explain(canvas: &mut Canvas<'_>, area: Rect, term: Term, texts: &Texts) {
     let mut x = area.x;
     for (id, fate) in [("log-committed", Some(true)), ("log-open", None)] {
@@ -149,7 +154,7 @@ fn explain(canvas: &mut Canvas<'_>, area: Rect, term: Term, texts: &Texts) {
     }
 }
 
-/// The rows of the last indexes, at most so many, ascending.
+/// Returns about `most` rows for the newest indexes, in ascending order.
 fn last_rows(world: &World, most: usize) -> Vec<Row<'_>> {
     let mut rows: Vec<Row<'_>> = Vec::new();
     for index in (1..=last(world)).rev() {
@@ -162,7 +167,7 @@ fn last_rows(world: &World, most: usize) -> Vec<Row<'_>> {
     rows
 }
 
-/// The entries at one index: each different one once, the older term first.
+/// Returns a row for each distinct entry at one index, the oldest term first.
 fn at(world: &World, index: Index) -> Vec<Row<'_>> {
     let raft = &world.raft;
     let mut different: Vec<&EntryView> =
@@ -177,13 +182,13 @@ fn at(world: &World, index: Index) -> Vec<Row<'_>> {
     different.into_iter().map(|entry| Row { entry, holders: holders(entry) }).collect()
 }
 
-/// The command in as many lines as it takes; the first one has the cells.
-fn wrapped<'a>(row: &'a Row<'a>, room: usize) -> Vec<(Option<&'a Row<'a>>, &'a str)> {
+/// Wraps the command of a row. Only the first line carries the row's cells.
+fn wrapped<'a>(row: &'a Row<'a>, space: usize) -> Vec<(Option<&'a Row<'a>>, &'a str)> {
     let mut rest = row.entry.text.as_str();
     let mut lines = Vec::new();
     loop {
-        let all = head(rest, room);
-        // Better between two words.
+        let all = head(rest, space);
+        // Prefer to break between words.
         let part =
             if all.len() < rest.len() { all.rfind(' ').map_or(all, |at| &all[..=at]) } else { all };
         lines.push((lines.is_empty().then_some(row), part.trim_end()));

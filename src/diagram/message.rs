@@ -1,5 +1,5 @@
-//! What a message says, and its pill. A message is known by its name and its telling arguments, as a node writes them for
-//! people ([`crate::raft::message::Message`]).
+//! Classifies Raft messages and labels them. A message is recognised by its kind and by the summary
+//! that its sender writes (see `Display` for [`crate::raft::message::Message`]).
 
 use ratatui::style::{Modifier, Style};
 
@@ -9,53 +9,54 @@ use crate::i18n::Texts;
 use crate::raft::{Index, Term};
 use crate::world::event::Message;
 
-/// The longest text of a pill, in columns.
+/// The maximum width of a label.
 const MOST: usize = 18;
 
-/// What a message says.
+/// The meaning of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Said {
-    /// "I lead", or an answer to that: nothing to read.
+    /// A heartbeat, or the reply to one.
     Beat,
-    /// An entry for a log.
+    /// One log entry.
     Entry(String),
-    /// So many entries for a log.
+    /// This number of log entries.
     Entries(u64),
-    /// A candidate asks for a vote.
+    /// A vote request.
     Ask,
     /// The vote is granted.
     Granted,
     /// The vote is refused.
     Refused,
-    /// Written down: the logs agree up to here.
+    /// An acknowledgement that the logs match up to this index.
     Has(Index),
-    /// Refused: an entry before is missing, or another.
+    /// A rejection because the preceding entry is missing or different.
     Gap,
-    /// Refused: the asker's term is over.
+    /// A rejection because the sender's term is out of date.
     Old,
-    /// A snapshot, or that it has come.
+    /// A snapshot, or its acknowledgement.
     Snapshot,
     /// Anything else.
     Other(String),
 }
 
-/// The term that a message carries.
+/// Returns the term of a message.
 pub fn term(message: &Message) -> Term {
     number(&message.note, "term ").unwrap_or(0)
 }
 
-/// Up to where a follower says that the logs agree.
+/// Returns the index up to which a follower reports that the logs match.
 pub fn matched(message: &Message) -> Option<Index> {
     number(&message.note, "success, match ")
 }
 
-/// The number behind a word of a note.
+/// Returns the number after `word` in a summary.
 fn number(note: &str, word: &str) -> Option<u64> {
     let rest = &note[note.find(word)? + word.len()..];
     rest[..rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len())].parse().ok()
 }
 
-/// What a message says to one who asked in term `asked`, if its sender last had the entries up to `had`.
+/// Classifies a message. `asked` is the term of the request that it replies to, and `had` is the
+/// last index that its sender acknowledged before.
 pub fn said(message: &Message, asked: Term, had: Index) -> Said {
     let note = message.note.as_str();
     let old = asked > 0 && asked < term(message);
@@ -69,12 +70,12 @@ pub fn said(message: &Message, asked: Term, had: Index) -> Said {
         ("AppendEntriesReply", None) => Said::Gap,
         ("AppendEntries", _) => entries(note).unwrap_or(Said::Beat),
         ("InstallSnapshot" | "InstallSnapshotReply", _) => Said::Snapshot,
-        // `c7:42 SET x 5`: the client's name is nobody's business here.
+        // In `c7:42 SET x 5`, drop the request id.
         _ => Said::Other(note.split_once(' ').map_or(note, |(_, words)| words).into()),
     }
 }
 
-/// `…, entry 17: SET plum 771, leaderCommit 16`, or `…, entries 5–9, leaderCommit 4`.
+/// Parses `…, entry 17: SET plum 771, leaderCommit 16` or `…, entries 5–9, leaderCommit 4`.
 fn entries(note: &str) -> Option<Said> {
     let note = note.rsplit_once(", leaderCommit").map_or(note, |(note, _)| note);
     if let Some((_, entry)) = note.split_once(", entry ") {
@@ -85,7 +86,7 @@ fn entries(note: &str) -> Option<Said> {
 }
 
 impl Said {
-    /// What it says, in a few words; none for a beat.
+    /// Returns a short description. It is empty for a heartbeat.
     pub fn words(&self, texts: &Texts) -> String {
         let text = match self {
             Self::Beat => String::new(),
@@ -104,7 +105,7 @@ impl Said {
         clip(&text, MOST)
     }
 
-    /// The pill's text and its looks. A beat has neither words nor a ground.
+    /// Returns the text and style of the label. A heartbeat is a plain dot.
     pub fn pill(&self, texts: &Texts, theme: Theme, term: Term) -> (String, Style) {
         let (ink, ground) = match self {
             Self::Beat => {
@@ -119,7 +120,7 @@ impl Said {
         (format!(" {} ", self.words(texts)), theme.on(ink, ground).add_modifier(Modifier::BOLD))
     }
 
-    /// The paint of the trail behind it.
+    /// Returns the colour of the trail behind the message.
     pub fn trail(&self, term: Term) -> Paint {
         match self {
             Self::Granted | Self::Has(_) => Paint::Good,
@@ -156,9 +157,8 @@ mod tests {
         })
     }
 
-    /// What the nodes really write is understood.
     #[test]
-    fn messages_are_understood() {
+    fn real_message_summaries_are_classified() {
         assert_eq!(said(&append(0), 3, 0), Said::Beat);
         assert_eq!(said(&append(1), 3, 0), Said::Entry("no-op".into()));
         assert_eq!(said(&append(4), 3, 0), Said::Entries(4));

@@ -1,18 +1,18 @@
-//! The way of a message: a line of dots from plate to plate, around the plates between. Each direction keeps to its right,
-//! so question and answer do not collide.
+//! The path of a message: a dotted line between two node boxes that avoids the others. Each
+//! direction keeps to its right, so requests and replies do not collide.
 
 use ratatui::layout::Rect;
 
 use super::canvas::Dot;
 
-/// How finely a way is measured.
+/// The number of segments in a path.
 const STEPS: usize = 120;
-/// A way that is shorter has no room for words, in dots.
+/// The minimum length of a path that can hold a label, in dots.
 const SHORT: f64 = 10.0;
-/// How far a way keeps to the right, in dots.
+/// The offset of a path to the right, in dots.
 const RIGHT: Dot = (12.0, 4.0);
 
-/// A way, from where it leaves one plate to where it reaches the other.
+/// A path from the edge of one box to the edge of another.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Way {
     points: Vec<Dot>,
@@ -21,14 +21,14 @@ pub struct Way {
 }
 
 impl Way {
-    /// The way from one plate to another on their ground; `others` stand between, perhaps.
+    /// Finds a path between two boxes that stays inside `ground` and avoids the `others`.
     pub fn new(from: Rect, to: Rect, others: &[Rect], ground: Rect) -> Self {
         let bows = [0.0, 28.0, -28.0, 56.0, -56.0];
         let free = |p: &Dot| !covers(from, *p, 1.0) && !covers(to, *p, 1.0);
         let way = |bow: f64| curve(from, to, bow).into_iter().filter(free).collect::<Vec<Dot>>();
         let hits =
             |p: &&Dot| !covers(ground, **p, 0.0) || others.iter().any(|r| covers(*r, **p, 0.0));
-        // Between two neighbours there may be no room for words: then the way leads around as well.
+        // Adjacent boxes may leave no space for a label, so prefer a curve there too.
         let narrow = |points: &[Dot]| {
             points
                 .first()
@@ -49,13 +49,14 @@ impl Way {
         Self { points: best.1, ends: [from, to], ground }
     }
 
-    /// The points up to a share of the way.
+    /// Returns the points up to this fraction of the path.
     pub fn until(&self, share: f64) -> &[Dot] {
         &self.points[..self.index(share).min(self.points.len())]
     }
 
-    /// Where a pill of so many columns stands at a share of its way: its first cell, and the share where its middle is. It
-    /// covers neither plate, and none of the cells that are `taken`; where the way has no room for it, it stands above or below.
+    /// Places a label of `width` columns near the fraction `share` of the path. Returns its area
+    /// and its actual fraction. The label avoids both boxes and the `taken` areas, moving up or
+    /// down if necessary.
     pub fn pill(&self, share: f64, width: u16, taken: &[Rect]) -> Option<(Rect, f64)> {
         let place = |i: usize, row: i16| {
             let (x, y) = self.points[i];
@@ -69,9 +70,9 @@ impl Way {
             }
         };
         let is_apart = |at: Rect| {
-            let air = Rect { x: at.x.saturating_sub(1), width: at.width + 2, ..at };
+            let padding = Rect { x: at.x.saturating_sub(1), width: at.width + 2, ..at };
             (self.ground.y..self.ground.bottom()).contains(&at.y)
-                && !taken.iter().any(|t| t.intersects(air))
+                && !taken.iter().any(|t| t.intersects(padding))
         };
         [0, -1, 1, -2, 2].into_iter().find_map(|row| {
             let covers = |i: &usize| self.ends.iter().any(|end| end.intersects(place(*i, row)));
@@ -88,7 +89,7 @@ impl Way {
     }
 }
 
-/// From middle to middle, a little to the right, and bent by `bow` dots.
+/// Returns a curve between the centres of two boxes, offset to the right and bent by `bow` dots.
 fn curve(from: Rect, to: Rect, bow: f64) -> Vec<Dot> {
     let middle = |r: Rect| (f64::from(r.x * 2 + r.width), f64::from(r.y * 4 + r.height * 2));
     let ((ax, ay), (bx, by)) = (middle(from), middle(to));
@@ -104,11 +105,11 @@ fn curve(from: Rect, to: Rect, bow: f64) -> Vec<Dot> {
     (0..=STEPS).map(at).collect()
 }
 
-/// Whether a plate covers a dot, or nearly.
-fn covers(plate: Rect, (x, y): Dot, air: f64) -> bool {
+/// Returns whether a dot is inside a box or its padding.
+fn covers(plate: Rect, (x, y): Dot, padding: f64) -> bool {
     let (left, top) = (f64::from(plate.x) * 2.0, f64::from(plate.y) * 4.0);
-    x >= left - 2.0 * air
-        && x < left + f64::from(plate.width) * 2.0 + 2.0 * air
-        && y >= top - air
-        && y < top + f64::from(plate.height) * 4.0 + air
+    x >= left - 2.0 * padding
+        && x < left + f64::from(plate.width) * 2.0 + 2.0 * padding
+        && y >= top - padding
+        && y < top + f64::from(plate.height) * 4.0 + padding
 }

@@ -93,26 +93,26 @@ pub fn request_or_volume(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     draw(scene, area, buffer);
 }
 
-/// The logs of all nodes.
+/// Draws the logs of all nodes.
 pub fn logs(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
-    let air = u16::from(area.height >= 8);
+    let padding = u16::from(area.height >= 8);
     canvas.area = Rect {
         x: area.x + 1,
-        y: area.y + air,
+        y: area.y + padding,
         width: area.width.saturating_sub(1),
-        height: area.height.saturating_sub(air),
+        height: area.height.saturating_sub(padding),
     };
     log::draw(&mut canvas, scene.world, &scene.texts);
 }
 
-/// Who led which term.
+/// Draws the timeline.
 pub fn eras(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, Paint::Ground, area, buffer);
     timeline::draw(&mut canvas, scene);
 }
 
-/// Every sign and its meaning: the first page of the help. 80 columns and 21 rows are enough.
+/// Draws the legend, which is the first page of the help. It needs 80 columns and 21 rows.
 pub fn signs(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, Paint::Pane, area, buffer);
     canvas.area = Rect {

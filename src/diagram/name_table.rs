@@ -1,5 +1,5 @@
-//! Names, and who has them: a column is a layer or a brick and has its colour, a row is a name. What counts is lit, what does not
-//! is dark.
+//! A table with one row per file name and one coloured column per branch. The copy in effect is
+//! bright, and the others are dim.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -10,36 +10,36 @@ use super::theme::{Paint, Theme};
 use super::width::{columns, left, tail};
 use crate::raft::Term;
 
-/// The least columns of one.
+/// The minimum width of a column.
 const LEAST: usize = 7;
 
-/// What heads a column.
+/// The header of a column.
 pub struct Head {
-    /// Its name, stressed, and what it is.
+    /// Its name in bold, and a qualifier such as `rw`.
     pub name: [String; 2],
-    /// The path, or a word more.
+    /// The second row: a path or a description.
     pub below: String,
-    /// Its colour; what one sees through all of them has none.
+    /// Its colour. The merged view has none.
     pub colour: Option<Term>,
 }
 
-/// What a column says of a name.
+/// The state of a name in one column.
 #[derive(Clone, PartialEq)]
 pub enum Cell {
-    /// Nothing.
+    /// Not present.
     Empty,
-    /// This counts.
+    /// Present and in effect.
     Lit(Term, String),
-    /// This is there, and does not count.
+    /// Present, but not in effect.
     Dark(Term, String),
-    /// This was taken away, or lacks.
+    /// Deleted or missing.
     No(String),
-    /// Nobody can tell.
+    /// Plain dim text.
     Dim(String),
 }
 
 impl Cell {
-    /// What it says.
+    /// Returns the text of the cell.
     pub fn text(&self) -> &str {
         match self {
             Self::Empty => "",
@@ -47,7 +47,7 @@ impl Cell {
         }
     }
 
-    /// How it looks.
+    /// Returns the style of the cell.
     pub fn style(&self, theme: Theme) -> Style {
         match self {
             Self::Empty => Style::new(),
@@ -59,7 +59,7 @@ impl Cell {
     }
 }
 
-/// Places side by side, a column between them.
+/// Splits an area into `count` columns with gaps between them.
 pub fn beside(area: Rect, count: usize) -> impl Iterator<Item = Rect> {
     let count = u16::try_from(count.max(1)).unwrap_or(u16::MAX);
     let from = move |i: u16| area.x + 1 + area.width.saturating_sub(1) * i / count;
@@ -70,49 +70,55 @@ pub fn beside(area: Rect, count: usize) -> impl Iterator<Item = Rect> {
     })
 }
 
-/// How many of the names find no room in so many rows, the last of which says it.
+/// Returns how many names do not fit in `rows` rows, given that the last row must then show that
+/// number.
 pub fn surplus(names: usize, rows: usize) -> usize {
     if names > rows { names + 1 - rows.clamp(1, names) } else { 0 }
 }
 
-/// The rows of the heads, with the air below them: most rows are for the names.
+/// Returns the height of the header and its padding. A short table keeps most rows for the names.
 fn above(area: Rect) -> u16 {
     if area.height > 12 { 3 } else { 1 }
 }
 
-/// The rows below the heads, each for a name.
+/// Returns the number of rows available for names.
 pub fn rows(area: Rect) -> usize {
     usize::from(area.height.saturating_sub(above(area)))
 }
 
-/// Draws heads and rows, with air beside them where there is room.
+/// Draws the table and returns the row below it.
 pub fn draw(canvas: &mut Canvas<'_>, area: Rect, heads: &[Head], rows: &[Vec<Cell>]) -> u16 {
     let theme = canvas.theme;
     let area = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
-    let (widths, air) = widths(heads, rows, area.width.into(), above(area) > 1);
+    let (widths, padding) = widths(heads, rows, area.width.into(), above(area) > 1);
     let mut x = area.x;
     for (i, (head, width)) in heads.iter().zip(widths).enumerate() {
         let wide = u16::try_from(width).unwrap_or(area.width);
-        self::head(canvas, Rect { x, width: wide, height: above(area).min(2), ..area }, air, head);
+        self::head(
+            canvas,
+            Rect { x, width: wide, height: above(area).min(2), ..area },
+            padding,
+            head,
+        );
         for (row, y) in rows.iter().zip(area.y + above(area)..area.bottom()) {
             let (text, style) = (row[i].text(), row[i].style(theme));
             if !text.is_empty() {
                 canvas.put(
-                    x + air - 1,
+                    x + padding - 1,
                     y,
-                    &left(&format!(" {text}"), width.saturating_sub(usize::from(air))),
+                    &left(&format!(" {text}"), width.saturating_sub(usize::from(padding))),
                     style,
                 );
             }
         }
-        x += wide + air;
+        x += wide + padding;
     }
     (area.y + above(area)).saturating_add(u16::try_from(rows.len()).unwrap_or(u16::MAX))
 }
 
-fn head(canvas: &mut Canvas<'_>, area: Rect, air: u16, head: &Head) {
+fn head(canvas: &mut Canvas<'_>, area: Rect, padding: u16, head: &Head) {
     let (theme, [name, what]) = (canvas.theme, &head.name);
-    let (x, room) = (area.x + air, area.width.saturating_sub(air + 1));
+    let (x, space) = (area.x + padding, area.width.saturating_sub(padding + 1));
     let (style, strong) = match head.colour {
         Some(term) => (theme.on(Paint::Soft(term), Paint::Dark(term)), theme.of(Paint::Bright)),
         None => (theme.on(Paint::Text, Paint::Raised), theme.of(Paint::Bright)),
@@ -120,21 +126,22 @@ fn head(canvas: &mut Canvas<'_>, area: Rect, air: u16, head: &Head) {
     if area.height > 1 {
         node_box::body(canvas, area, (style, style));
     } else {
-        // As wide as what stands below it.
+        // Make the header as wide as the cells below it.
         canvas.fill(
-            Rect { x: area.x + air - 1, width: area.width.saturating_sub(air), ..area },
+            Rect { x: area.x + padding - 1, width: area.width.saturating_sub(padding), ..area },
             style,
         );
     }
     let end =
-        canvas.put(x, area.y, &tail(name, room.into()), strong.add_modifier(Modifier::BOLD)) + 1;
-    canvas.fit(end, area.y, (x + room).saturating_sub(end), what, style);
+        canvas.put(x, area.y, &tail(name, space.into()), strong.add_modifier(Modifier::BOLD)) + 1;
+    canvas.fit(end, area.y, (x + space).saturating_sub(end), what, style);
     if area.height > 1 {
-        canvas.put(x, area.y + 1, &tail(&head.below, room.into()), style);
+        canvas.put(x, area.y + 1, &tail(&head.below, space.into()), style);
     }
 }
 
-/// The columns of each column, and the air between them: what it needs and a little more, or its share of what there is.
+/// Returns the width of each column and the padding between them. If the columns do not fit, the
+/// widest ones shrink.
 fn widths(heads: &[Head], rows: &[Vec<Cell>], all: usize, deep: bool) -> (Vec<usize>, u16) {
     let need = |i: usize, head: &Head| {
         let below = if deep { columns(&head.below) } else { 0 };
@@ -142,18 +149,18 @@ fn widths(heads: &[Head], rows: &[Vec<Cell>], all: usize, deep: bool) -> (Vec<us
         (columns(head.name.join(" ").trim_end()).max(below).max(cells)).max(LEAST)
     };
     let needs: Vec<usize> = heads.iter().enumerate().map(|(i, head)| need(i, head)).collect();
-    let with = |air: usize| {
-        (needs.iter().sum::<usize>() + needs.len() * (2 * air + 1)).saturating_sub(air)
+    let with = |padding: usize| {
+        (needs.iter().sum::<usize>() + needs.len() * (2 * padding + 1)).saturating_sub(padding)
     };
-    let air = if with(2) <= all { 2 } else { 1 };
-    let mut widths: Vec<usize> = needs.iter().map(|need| need + air + 1).collect();
-    let room = all.saturating_sub(air * heads.len().saturating_sub(1));
-    while widths.iter().sum::<usize>() > room {
+    let padding = if with(2) <= all { 2 } else { 1 };
+    let mut widths: Vec<usize> = needs.iter().map(|need| need + padding + 1).collect();
+    let space = all.saturating_sub(padding * heads.len().saturating_sub(1));
+    while widths.iter().sum::<usize>() > space {
         match widths.iter_mut().max().filter(|width| **width > LEAST) {
             Some(widest) => *widest -= 1,
             None => break,
         }
     }
-    let more = room.saturating_sub(widths.iter().sum()) / heads.len().max(1);
-    (widths.into_iter().map(|width| width + more.min(4)).collect(), air as u16)
+    let more = space.saturating_sub(widths.iter().sum()) / heads.len().max(1);
+    (widths.into_iter().map(|width| width + more.min(4)).collect(), padding as u16)
 }

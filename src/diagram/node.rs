@@ -11,10 +11,10 @@ use super::scene::Scene;
 use super::theme::Paint;
 use super::width::{clip, columns};
 
-/// A node's plate, or the words in the place of one that is down.
+/// Draws the box of a node, or its label if the node is down.
 pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, face: &Face) {
     let (theme, term) = (canvas.theme, face.term);
-    let (x, room) = (area.x + 2, area.width - 4);
+    let (x, space) = (area.x + 2, area.width - 4);
     let chosen = scene.selected == Some(name);
     let Some(light) = face.light else {
         if area.height > 3 {
@@ -29,7 +29,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, 
         canvas.fit(
             end,
             area.y + 1,
-            (x + room).saturating_sub(end),
+            (x + space).saturating_sub(end),
             &face.role,
             scene.of(Paint::Dim),
         );
@@ -41,7 +41,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, 
     }
     node_box::body(canvas, area, (ground, first));
     if area.height > 3 {
-        return large_node::stand(canvas, scene, name, area, (face, ground, first));
+        return large_node::draw(canvas, scene, name, area, (face, ground, first));
     }
     let lit = chosen || matches!(light, Light::Top | Light::Whole);
     let bold = first.add_modifier(Modifier::BOLD);
@@ -50,10 +50,10 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, 
     let style = if lit { bold } else { first };
     let end = canvas.put(x, area.y, name, strong) + 1;
     let of = scene.texts.with("plate-term", &[("term", term.into())]);
-    let right = (x + room).saturating_sub(u16::try_from(columns(&of)).unwrap_or(0));
+    let right = (x + space).saturating_sub(u16::try_from(columns(&of)).unwrap_or(0));
     canvas.put(end, area.y, &clip(&face.role, usize::from(right.saturating_sub(end + 1))), style);
     canvas.put(right, area.y, &of, style);
     for (part, y) in face.parts.iter().zip(area.y + 1..) {
-        node_box::part(canvas, (x, y), room, part, term, (ground, light == Light::Whole));
+        node_box::part(canvas, (x, y), space, part, term, (ground, light == Light::Whole));
     }
 }

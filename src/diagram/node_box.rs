@@ -1,4 +1,4 @@
-//! The plate: what stands for a node, and the parts that its rows are made of. Lit is settled, dark is not.
+//! The parts of a node box: its frame and the kinds of row inside it.
 
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -9,35 +9,36 @@ use super::theme::{Paint, Theme};
 use super::width::{clip, columns, left};
 use crate::raft::Term;
 
-/// The columns for a row's part on the narrowest plate: of the logs the same is seen on all.
+/// The inner width of the narrowest box. Logs are limited to it, so that all boxes show the same
+/// indexes.
 const NARROW: u16 = 18;
 
-/// How much of a plate is lit.
+/// The highlighted part of a box.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Light {
-    /// Nothing: a follower.
+    /// None: a follower.
     Dark,
-    /// Its first row: a candidate.
+    /// The first row: a candidate.
     Top,
-    /// All of it: a leader.
+    /// The whole box: a leader.
     Whole,
-    /// It has no colour: paused.
+    /// No colour: a paused node.
     Grey,
 }
 
-/// One row of a plate.
+/// One row of a box.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Part {
     Words(String),
-    /// A name and a bar that runs out from right to left: the share that is left.
+    /// A label and a bar that shows the remaining fraction.
     Bar(String, f64),
-    /// A name and the places that a majority fills: who is there, and how many it needs.
+    /// A label, the nodes counted so far, and the number needed for a majority.
     Places(String, Vec<String>, usize),
-    /// A name and the newest entries.
+    /// A label and the newest log entries.
     Entries(String, Vec<Cell>),
 }
 
-/// A body with cut corners; its first row may be lit alone.
+/// Draws a box with cut corners. Its first row can have a different style.
 pub fn body(canvas: &mut Canvas<'_>, area: Rect, (ground, first): (Style, Style)) {
     canvas.fill(area, ground);
     canvas.fill(Rect { height: 1, ..area }, first);
@@ -57,7 +58,7 @@ pub fn body(canvas: &mut Canvas<'_>, area: Rect, (ground, first): (Style, Style)
     }
 }
 
-/// The grounds of a plate: of its rows, and of its first.
+/// Returns the styles of the body of a box and of its first row.
 pub fn grounds(theme: Theme, term: Term, light: Light) -> (Style, Style) {
     let (lit, dark) =
         (theme.on(Paint::Ink, Paint::Lit(term)), theme.on(Paint::Soft(term), Paint::Dark(term)));
@@ -69,20 +70,20 @@ pub fn grounds(theme: Theme, term: Term, light: Light) -> (Style, Style) {
     }
 }
 
-/// Draws a row's part into `room` columns, on a plate of this term; `style` is that of its words.
+/// Draws one row in the given width, in the colours of `term`. `style` applies to its text.
 pub fn part(
     canvas: &mut Canvas<'_>,
     (x, y): (u16, u16),
-    room: u16,
+    space: u16,
     part: &Part,
     term: Term,
     (style, lit): (Style, bool),
 ) {
-    let end = x + room;
-    let name = |canvas: &mut Canvas<'_>, name: &str| canvas.fit(x, y, room, name, style) + 1;
+    let end = x + space;
+    let name = |canvas: &mut Canvas<'_>, name: &str| canvas.fit(x, y, space, name, style) + 1;
     match part {
         Part::Words(words) => {
-            canvas.fit(x, y, room, words, style);
+            canvas.fit(x, y, space, words, style);
         }
         Part::Bar(word, share) => {
             let x = name(canvas, word);
@@ -90,14 +91,14 @@ pub fn part(
         }
         Part::Places(word, names, need) => {
             let x = name(canvas, word);
-            // The last place may end in the margin.
+            // The last slot may extend into the margin.
             places(canvas, (x, y), (end + 1).saturating_sub(x), names, *need, (term, lit));
         }
         Part::Entries(word, entries) => {
             let used =
                 |from: usize| entries[from..].iter().map(|place| place.width + 1).sum::<usize>();
-            let most = usize::from(room.min(NARROW) + 2);
-            // The entries before the word.
+            let most = usize::from(space.min(NARROW) + 2);
+            // If space is short, drop the label before any entries.
             let named = columns(word) + 1 + used(0) <= most;
             let mut at = if named { name(canvas, word) } else { x };
             let fits = |from: &usize| used(*from) + usize::from(*from > 0) <= most;
@@ -121,27 +122,28 @@ pub fn part(
     }
 }
 
-/// A bar that runs out. Without grounds it is drawn.
-fn bar(canvas: &mut Canvas<'_>, (x, y): (u16, u16), room: u16, share: f64, term: Term) {
+/// Draws a bar. Without background colours, it uses characters instead.
+fn bar(canvas: &mut Canvas<'_>, (x, y): (u16, u16), space: u16, share: f64, term: Term) {
     let theme = canvas.theme;
-    let full = (f64::from(room) * share).round() as usize;
-    let rest = usize::from(room) - full.min(room.into());
+    let full = (f64::from(space) * share).round() as usize;
+    let rest = usize::from(space) - full.min(space.into());
     let (run, stand) = if theme.grounds() { (" ", " ") } else { ("▮", "╌") };
     let x = canvas.put(x, y, &run.repeat(full), theme.on(Paint::Soft(term), Paint::Half(term)));
     canvas.put(x, y, &stand.repeat(rest), theme.on(Paint::Soft(term), Paint::Mid(term)));
 }
 
-/// The places of a majority: filled with names, or with `?`. Narrower where many are needed.
+/// Draws one slot for each member of a majority, containing a name or `?`. The slots shrink if
+/// there are many.
 fn places(
     canvas: &mut Canvas<'_>,
     (mut x, y): (u16, u16),
-    room: u16,
+    space: u16,
     names: &[String],
     need: usize,
     (term, lit): (Term, bool),
 ) {
     let width =
-        (usize::from(room) + 1).checked_div(need).unwrap_or(0).saturating_sub(1).clamp(1, 4);
+        (usize::from(space) + 1).checked_div(need).unwrap_or(0).saturating_sub(1).clamp(1, 4);
     for i in 0..need {
         let name = names.get(i).map(String::as_str);
         let text = match name {
@@ -160,7 +162,7 @@ fn places(
     }
 }
 
-/// What is not there: an outline of dots.
+/// Draws the dotted outline of a node or brick that is down.
 pub fn ghost(canvas: &mut Canvas<'_>, area: Rect) {
     let style = canvas.theme.of(Paint::Way);
     let (x, y) = (f64::from(area.x) * 2.0, f64::from(area.y) * 4.0);

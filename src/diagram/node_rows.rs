@@ -1,4 +1,5 @@
-//! One row a node, with the same words and cells, where there is no room for plates; below them the messages on their way.
+//! The compact Raft diagram, for panes too small for boxes: one row per node, followed by the
+//! messages in flight.
 
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
@@ -10,7 +11,7 @@ use super::scene::Scene;
 use super::theme::Paint;
 use super::{message, node_box, node_state};
 
-/// Columns of a node's name, role and term, and of its first part.
+/// The width of a node's name, role and term, and the width of its first part.
 const HEAD: u16 = 21;
 const FIRST: u16 = 19;
 
@@ -35,13 +36,13 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
         canvas.put(row.x + HEAD - 3, y, &format!("{:>2}", face.term), head);
         let mut x = row.x + HEAD + 1;
         for part in &face.parts {
-            // A bar may have what is left, but nobody reads a long one better.
-            let room = row.right().saturating_sub(x + 1).min(if matches!(part, Part::Bar(..)) {
+            // A longer bar would not be easier to read.
+            let space = row.right().saturating_sub(x + 1).min(if matches!(part, Part::Bar(..)) {
                 16
             } else {
                 FIRST
             });
-            node_box::part(canvas, (x, y), room, part, face.term, (ground, light == Light::Whole));
+            node_box::part(canvas, (x, y), space, part, face.term, (ground, light == Light::Whole));
             x += FIRST + 1;
         }
     }
@@ -50,7 +51,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     messages(canvas, scene, below);
 }
 
-/// Who says what to whom, the newest first; two columns.
+/// Lists the messages in two columns, the newest first.
 fn messages(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     let spots = scene.pulse.spots(scene.world, scene.now);
     let telling = spots

@@ -1,4 +1,5 @@
-//! What a node's plate says, from the world: its role, its term, and two rows of what it waits for.
+//! Computes the contents of a node box: role, term, and two rows about what the node is waiting
+//! for.
 
 use super::log;
 use super::node_box::{Light, Part};
@@ -8,45 +9,47 @@ use crate::world::World;
 use crate::world::raft::Node;
 use crate::world::world_state::State;
 
-/// What a plate says.
+/// The contents of a node box.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Face {
-    /// Its role in a word.
+    /// The name of the role.
     pub role: String,
     pub term: Term,
-    /// How much of it is lit; nothing is there of a node that is down.
+    /// The highlighted part, or `None` if the node is down.
     pub light: Option<Light>,
-    /// The two rows below.
+    /// The two rows below the name.
     pub parts: Vec<Part>,
 }
 
-/// The votes or copies that make a majority.
+/// Returns the number of nodes that form a majority.
 pub fn majority(world: &World) -> usize {
     world.raft.nodes.len() / 2 + 1
 }
 
-/// With how many nodes that run a node can talk, itself included; whoever only hears or is only heard gets no answer.
+/// Returns the number of running nodes that a node can reach, including itself. A link must work in
+/// both directions to count.
 pub fn reaches(world: &World, name: &str) -> usize {
     let open = |from: &str, to: &str| !world.links.rule(from, to).cut;
     let talks = |other: &&String| world.runs(other) && open(name, other) && open(other, name);
     if world.runs(name) { world.raft.nodes.keys().filter(talks).count() } else { 0 }
 }
 
-/// How many nodes one of them reaches at most, if that is no majority.
+/// Returns the largest number of nodes that any node can reach, if that is less than a majority.
 pub fn minority(world: &World) -> Option<usize> {
     let most = world.raft.nodes.keys().map(|name| reaches(world, name)).max()?;
     (most < majority(world)).then_some(most)
 }
 
-/// The entry whose copies a leader counts: the first of its own term that is not committed, for no other is committed by
-/// counting (§5.4.2). If there is none, its newest.
+/// Returns the entry whose replicas a leader is counting: its first uncommitted entry from its own
+/// term, because no other entry can be committed by counting (§5.4.2). Falls back to its newest
+/// entry.
 pub fn counted<'a>(world: &World, leader: &'a Node) -> Option<&'a EntryView> {
     let counts =
         |entry: &&EntryView| entry.term == leader.term && world.raft.known(leader, entry).is_none();
     leader.log.iter().find(counts).or(leader.log.last())
 }
 
-/// Who has that entry, as far as the leader knows; itself first.
+/// Returns the nodes that the leader knows to have that entry, starting with itself.
 pub fn copies(world: &World, name: &str, leader: &Node) -> Vec<String> {
     let index = counted(world, leader).map_or(0, |entry| entry.index);
     let have = leader
@@ -57,7 +60,8 @@ pub fn copies(world: &World, name: &str, leader: &Node) -> Vec<String> {
     std::iter::once(name.to_owned()).chain(have).collect()
 }
 
-/// What the plate of a node says; with its log where that has no pane of its own.
+/// Returns the contents of a node's box. `with_log` includes the end of its log, for layouts
+/// without a log pane.
 pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face {
     let (world, texts) = (scene.world, &scene.texts);
     let words = |id: &str| Part::Words(texts.get(id));
@@ -82,9 +86,9 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
             [words("plate-sleeps"), words("plate-stands")],
         );
     }
-    let count = |id: &str, blanks: &[(&str, u64)]| {
-        let blanks: Vec<_> = blanks.iter().map(|(key, n)| (*key, (*n).into())).collect();
-        Part::Words(texts.with(id, &blanks))
+    let count = |id: &str, args: &[(&str, u64)]| {
+        let args: Vec<_> = args.iter().map(|(key, n)| (*key, (*n).into())).collect();
+        Part::Words(texts.with(id, &args))
     };
     let entries = || Part::Entries(texts.get("plate-log"), log::newest(world, name, node));
     match node.role {
@@ -129,7 +133,8 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
     }
 }
 
-/// The election timer, running out; at full speed whom the node hears, for its timer is set back all the time.
+/// Returns the election timer as a bar. At full speed the timer is reset too often to see, so this
+/// names the leader instead.
 fn timer(scene: &Scene<'_>, node: &Node) -> Part {
     let texts = &scene.texts;
     if scene.world.is_fast() {

@@ -1,26 +1,28 @@
-//! What is connected stands on the same ground. A partition splits it, and between two grounds there is a gap.
+//! Positions the node boxes. Nodes that can reach each other share a background, and a gap
+//! separates the partitions.
 
 use ratatui::layout::Rect;
 
 use crate::world::event::LinkRule;
 use crate::world::{Name, World};
 
-/// Columns between two grounds.
+/// The number of columns between two partitions.
 pub const GAP: u16 = 5;
-/// Rows of a plate, and the columns that it would like, down to those that it needs.
+/// The height of a box and its possible widths, the widest first.
 type Size = (u16, [u16; 3]);
-/// The sizes there are: two for a hall, and the usual one.
+/// The box sizes: two for presentation mode, then the normal one.
 pub const SIZES: [Size; 3] = [(7, [31, 30, 29]), (5, [31, 30, 28]), (3, [24, 23, 22])];
 
-/// A ground and the nodes on it, each with its plate.
+/// The area of one partition and the boxes in it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Ground {
     pub area: Rect,
-    /// Who stands where.
+    /// The name and the area of each node's box.
     pub plates: Vec<(Name, Rect)>,
 }
 
-/// The nodes in groups that can talk, directly or through others. Only a link that is cut both ways parts two nodes.
+/// Groups the nodes that are connected directly or through others. Two nodes are disconnected only
+/// if their link is cut in both directions.
 pub fn groups(world: &World) -> Vec<Vec<Name>> {
     let cut = |a: &str, b: &str| matches!(world.links.rule(a, b), LinkRule { cut: true, .. });
     let apart = |a: &str, b: &str| cut(a, b) && cut(b, a);
@@ -40,17 +42,18 @@ pub fn groups(world: &World) -> Vec<Vec<Name>> {
     groups
 }
 
-/// Where everything stands: `None` if there is no room for plates. Over each of several grounds one row is left for words.
+/// Positions the partitions and their boxes, or returns `None` if the boxes do not fit. With
+/// several partitions, each keeps its top row for a label.
 pub fn arrange(groups: &[Vec<Name>], area: Rect, size: Size) -> Option<Vec<Ground>> {
     let ground = |names: &Vec<Name>, area: Rect, label: u16| {
-        // Where no column of plates is too tight there is air below them all.
+        // Add a row of padding at the bottom if every partition can spare it.
         let most = groups.iter().map(Vec::len).max().unwrap_or(0).div_ceil(2);
-        let air = label + u16::from(label > 0 && usize::from(area.height) > 5 * most);
+        let padding = label + u16::from(label > 0 && usize::from(area.height) > 5 * most);
         let inside = Rect {
             x: area.x + 1,
             width: area.width.saturating_sub(2),
             y: area.y + label,
-            height: area.height.saturating_sub(air),
+            height: area.height.saturating_sub(padding),
         };
         Some(Ground {
             area,
@@ -63,19 +66,19 @@ pub fn arrange(groups: &[Vec<Name>], area: Rect, size: Size) -> Option<Vec<Groun
     let count = |groups: &[Vec<Name>]| groups.iter().map(Vec::len).sum::<usize>();
     let split =
         (1..groups.len()).min_by_key(|at| count(&groups[..*at]).max(count(&groups[*at..])))?;
-    // As narrow as one plate may be, and better as wide as its nodes deserve.
-    let (room, narrow) = (area.width.checked_sub(GAP)?, size.1[0] + 2);
+    // Prefer widths proportional to the number of nodes, but never narrower than one box.
+    let (space, narrow) = (area.width.checked_sub(GAP)?, size.1[0] + 2);
     let share =
-        room * u16::try_from(count(&groups[..split])).ok()? / u16::try_from(count(groups)).ok()?;
+        space * u16::try_from(count(&groups[..split])).ok()? / u16::try_from(count(groups)).ok()?;
     [
-        share.clamp(narrow, room.saturating_sub(narrow).max(narrow)),
+        share.clamp(narrow, space.saturating_sub(narrow).max(narrow)),
         narrow,
-        room.saturating_sub(narrow),
+        space.saturating_sub(narrow),
     ]
     .into_iter()
     .find_map(|width| {
         let left = Rect { width, ..area };
-        let right = Rect { x: area.x + width + GAP, width: room.checked_sub(width)?, ..area };
+        let right = Rect { x: area.x + width + GAP, width: space.checked_sub(width)?, ..area };
         let sides = [(&groups[..split], left), (&groups[split..], right)];
         let mut grounds = Vec::new();
         for (groups, side) in sides {
@@ -87,13 +90,14 @@ pub fn arrange(groups: &[Vec<Name>], area: Rect, size: Size) -> Option<Vec<Groun
     })
 }
 
-/// Grounds one above the other, as high as their nodes deserve, a row between them.
+/// Stacks partitions vertically, with heights proportional to their numbers of nodes and a row
+/// between them.
 fn stack(groups: &[Vec<Name>], area: Rect) -> Vec<Rect> {
     let most = u16::try_from(groups.iter().map(Vec::len).sum::<usize>()).unwrap_or(u16::MAX);
-    let room = (area.height + 1).saturating_sub(u16::try_from(groups.len()).unwrap_or(0));
+    let space = (area.height + 1).saturating_sub(u16::try_from(groups.len()).unwrap_or(0));
     let mut y = area.y;
     let mut one = |(i, names): (usize, &Vec<Name>)| {
-        let height = room * u16::try_from(names.len()).unwrap_or(1) / most.max(1);
+        let height = space * u16::try_from(names.len()).unwrap_or(1) / most.max(1);
         let height = if i + 1 == groups.len() { area.bottom().saturating_sub(y) } else { height };
         let ground = Rect { y, height, ..area };
         y += height + 1;
@@ -102,8 +106,8 @@ fn stack(groups: &[Vec<Name>], area: Rect) -> Vec<Rect> {
     groups.iter().enumerate().map(&mut one).collect()
 }
 
-/// Plates for `n` nodes, read like words on a page: a ring, else two rows, else from side to side. The first arrangement
-/// in which no two touch.
+/// Positions `n` boxes in reading order. Tries a ring, then two rows, then a zigzag, and returns
+/// the first arrangement in which no boxes touch.
 fn plates(n: usize, area: Rect, (height, widths): Size) -> Option<Vec<Rect>> {
     let angle = |i: usize| std::f64::consts::TAU * i as f64 / n as f64;
     let mut ring: Vec<(f64, f64)> = (0..n).map(|i| (angle(i).sin(), -angle(i).cos())).collect();
@@ -113,24 +117,25 @@ fn plates(n: usize, area: Rect, (height, widths): Size) -> Option<Vec<Rect>> {
     let sides: Vec<_> = (0..n).map(|i| ((i % 2) as f64, i as f64)).collect();
     let tries = [height / 2 + 1, 1]
         .into_iter()
-        .flat_map(|air| [&ring, &rows, &sides].map(|points| (air, points)));
-    tries.flat_map(|(air, points)| widths.map(|width| (air, points, width))).find_map(
-        |(air, points, width)| {
+        .flat_map(|padding| [&ring, &rows, &sides].map(|points| (padding, points)));
+    tries.flat_map(|(padding, points)| widths.map(|width| (padding, points, width))).find_map(
+        |(padding, points, width)| {
             let (wide, high) = (area.width.checked_sub(width)?, area.height.checked_sub(height)?);
             let (xs, ys): (Vec<f64>, Vec<f64>) = points.iter().copied().unzip();
             let places = spread(&xs, wide).into_iter().zip(spread(&ys, high));
             let plates: Vec<Rect> =
                 places.map(|(x, y)| Rect { x: area.x + x, y: area.y + y, width, height }).collect();
-            let with_air = |a: &Rect| Rect { width: a.width + 1, height: a.height + air, ..*a };
+            let with_padding =
+                |a: &Rect| Rect { width: a.width + 1, height: a.height + padding, ..*a };
             let touch = |i: usize, a: &Rect| {
-                plates[i + 1..].iter().any(|b| with_air(a).intersects(with_air(b)))
+                plates[i + 1..].iter().any(|b| with_padding(a).intersects(with_padding(b)))
             };
             (!plates.iter().enumerate().any(|(i, a)| touch(i, a))).then_some(plates)
         },
     )
 }
 
-/// Values stretched over 0 to `most`; in the middle if all are the same.
+/// Scales values to the range from 0 to `most`. Equal values are centred.
 fn spread(values: &[f64], most: u16) -> Vec<u16> {
     let low = values.iter().copied().fold(f64::INFINITY, f64::min);
     let high = values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
@@ -146,7 +151,7 @@ mod tests {
     use crate::world::event::{Link, LinkRule, What};
     use crate::world::{Event, Name, World};
 
-    /// Every way in which names can be put into groups.
+    /// Returns every way to divide the names into groups.
     fn partitions(names: &[Name]) -> Vec<Vec<Vec<Name>>> {
         let Some((first, rest)) = names.split_first() else { return vec![vec![]] };
         let with = |groups: Vec<Vec<Name>>| {
@@ -161,16 +166,17 @@ mod tests {
         partitions(rest).into_iter().flat_map(with).collect()
     }
 
-    /// However five nodes are cut apart, beside the guide each has its plate, on its own ground, and no two touch.
+    /// At 120×40, every partition of five nodes gives each node a box inside its group's area, and
+    /// no boxes overlap.
     #[test]
-    fn every_partition_has_room() {
+    fn every_partition_of_five_nodes_fits() {
         let names: Vec<Name> = (1..=5).map(|i| format!("n{i}")).collect();
         let area = Rect::new(47, 4, 73, 20);
         let all = partitions(&names);
         assert_eq!(all.len(), 52);
         for groups in all {
             let grounds = arrange(&groups, area, SIZES[2])
-                .unwrap_or_else(|| panic!("no room for {groups:?}"));
+                .unwrap_or_else(|| panic!("no layout for {groups:?}"));
             let plates: Vec<Rect> =
                 grounds.iter().flat_map(|g| g.plates.iter().map(|p| p.1)).collect();
             assert_eq!(plates.len(), 5);
@@ -187,7 +193,7 @@ mod tests {
         }
     }
 
-    /// A link that is cut in one direction parts nobody, nor does one cut link where there is a way around.
+    /// Neither a one-way cut nor a cut link with a detour creates a partition.
     #[test]
     fn only_a_partition_splits() {
         let mut world = World::default();

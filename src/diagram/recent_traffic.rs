@@ -1,10 +1,12 @@
-//! What a picture of *now* cannot tell: the messages that were on their way a moment ago, and how long clocks stood still.
+//! Recent messages and clock pauses, which the current state of the world does not contain.
 //!
-//! The world forgets a message when it arrives, at full speed within a millisecond. For the eye it then rests at the end of
-//! its way until it was there for [`SEEN`] altogether, and where it was lost a mark stays as long. A timer's bar runs between
-//! two reports, so its place is worked out from wall time; while the world is frozen it stands.
+//! The world forgets a message on arrival, which at full speed takes under a millisecond. To stay
+//! visible, the message rests at the end of its path until it has been shown for [`SEEN`]. A lost
+//! message leaves a mark for the same time. A timer's bar is interpolated from wall time between
+//! reports, and stops while the world is frozen.
 //!
-//! At full speed heartbeats are many a second and say nothing new: they are left out ([`World::is_fast`]).
+//! At full speed, heartbeats are too frequent to be informative and are omitted
+//! ([`World::is_fast`]).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -14,48 +16,50 @@ use crate::raft::{Index, Term};
 use crate::world::event::{Link, Message, Process, What};
 use crate::world::{Event, Name, World};
 
-/// How long a message is to be seen at least, in microseconds.
+/// The minimum time for which a message is shown, in microseconds.
 pub const SEEN: u64 = 900_000;
-/// The shortest time between two pictures, in microseconds.
+/// The minimum time between two frames, in microseconds.
 pub const FRAME: u64 = 66_000;
-/// A message moves in so many steps; bars run on together, so often in microseconds.
+/// The number of steps in which a message moves, and the interval at which all bars advance
+/// together, in microseconds.
 const STEPS: u64 = 16;
 const BARS: u64 = 500_000;
-/// How many messages are remembered.
+/// The maximum number of messages kept.
 const MOST: usize = 64;
 
-/// The recent past of links and clocks. A fold over events, like the world.
+/// The recent history of messages and clocks, built by applying events.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Pulse {
     flights: VecDeque<Flight>,
-    /// The term in which each node spoke last, and the last entry that it said it has.
+    /// For each node, the term of its last message and the last index that it acknowledged.
     heard: BTreeMap<Name, (Term, Index)>,
     fast: bool,
     frozen_at: Option<u64>,
     stood: Option<(u64, u64)>,
 }
 
-/// A message seen on its way.
+/// A message that is or recently was in flight.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Flight {
     pub message: Message,
-    /// What it says.
+    /// Its meaning.
     pub said: Said,
-    /// When it was sent, wall time in microseconds.
+    /// The wall time at which it was sent, in microseconds.
     pub sent: u64,
-    /// When it arrived or was lost, and whether it was lost.
+    /// The time at which it arrived or was lost, and true if it was lost.
     pub ended: Option<(u64, bool)>,
-    /// Whether it waits to be delivered by hand.
+    /// Whether it is held for `lab deliver`.
     pub held: bool,
 }
 
 impl Flight {
-    /// Who sent it, and to whom.
+    /// Returns the sender and the recipient.
     pub fn way(&self) -> (&str, &str) {
         (&self.message.from, &self.message.to)
     }
 
-    /// What it is called while it is held, and what it says: `n1#42` is what `lab deliver` takes.
+    /// Returns the label of a held message. It starts with the id that `lab deliver` takes
+    /// (`n1#42`).
     pub fn waits(&self, texts: &Texts) -> String {
         let said = match (&self.said, matched(&self.message)) {
             (Said::Beat, Some(index)) => Said::Has(index).words(texts),
@@ -66,18 +70,18 @@ impl Flight {
     }
 }
 
-/// Where a message is to be drawn.
+/// The position at which a message is drawn.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Spot {
-    /// On its way: the share of the way behind it, 0 to 1.
+    /// In flight, at this fraction of its path (0 to 1).
     Way(f64),
     Lost,
-    /// Waiting to be delivered by hand.
+    /// Held for `lab deliver`.
     Held,
 }
 
 impl Pulse {
-    /// Begins anew from a whole picture.
+    /// Restarts from a snapshot of the world.
     pub fn begin(&mut self, world: &World) {
         let froze = |event: &Event| {
             matches!(event.what, What::Clock { frozen: true, .. }).then_some(event.at)
@@ -92,7 +96,7 @@ impl Pulse {
         }
     }
 
-    /// Folds one event in.
+    /// Applies one event.
     pub fn see(&mut self, event: &Event) {
         match &event.what {
             What::Link(link) => self.link(event.at, link),
@@ -105,7 +109,7 @@ impl Pulse {
                 }
             }
             What::Opened { .. } => *self = Self::default(),
-            // It did not come to telling that its last messages arrived.
+            // At full speed the sender reports deliveries itself, and a dead process never will.
             What::Process(Process::Ended { .. }) if self.fast => {
                 self.flights.retain(|f| f.held || f.ended.is_some() || f.message.from != event.who);
             }
@@ -143,7 +147,7 @@ impl Pulse {
         let from = self.heard.entry(message.from.clone()).or_default();
         let said = said(message, asked, from.1);
         *from = (term(message), matched(message).unwrap_or(from.1));
-        // At full speed what is sent again and again, for nobody answers, is no news either.
+        // At full speed, omit retransmissions as well as heartbeats.
         let again = |f: &Flight| {
             (&f.message.from, &f.message.to, &f.message.note)
                 == (&message.from, &message.to, &message.note)
@@ -152,14 +156,14 @@ impl Pulse {
             return;
         }
         if self.flights.len() == MOST {
-            // What is held stands there as long as it is.
+            // Never evict a held message if another can go.
             let old = self.flights.iter().position(|flight| !flight.held).unwrap_or(0);
             self.flights.remove(old);
         }
         self.flights.push_back(Flight { message: message.clone(), said, sent, ended: None, held });
     }
 
-    /// The messages to draw at wall time `now`, oldest first.
+    /// Returns the messages to draw at wall time `now`, the oldest first.
     pub fn spots(&self, world: &World, now: u64) -> Vec<(&Flight, Spot)> {
         self.flights
             .iter()
@@ -183,7 +187,8 @@ impl Pulse {
         }
     }
 
-    /// The share of a timer that has passed at wall time `now`, 0 to 1. `timer` is start and length in microseconds.
+    /// Returns the elapsed fraction of a timer at wall time `now`, from 0 to 1. `timer` is its
+    /// start and length in microseconds.
     pub fn share(&self, timer: (u64, u64), now: u64) -> f64 {
         if timer.1 == 0 {
             return 1.0;
@@ -191,7 +196,7 @@ impl Pulse {
         (self.elapsed(timer.0, now) as f64 / timer.1 as f64).clamp(0.0, 1.0)
     }
 
-    /// How much of the time from `since` to `now` the clocks ran.
+    /// Returns the time between `since` and `now` during which the clocks were running.
     fn elapsed(&self, since: u64, now: u64) -> u64 {
         let now = self.frozen_at.map_or(now, |at| now.min(at));
         let stood = self.stood.filter(|(_, to)| *to <= now);
@@ -199,14 +204,15 @@ impl Pulse {
         now.saturating_sub(since).saturating_sub(stood)
     }
 
-    /// The time from one picture to the next, in microseconds. Heartbeats come all the time, and nobody follows their steps.
+    /// Returns the time between frames, in microseconds. It is longer if only heartbeats are in
+    /// flight, because they need no smooth animation.
     pub fn pace(&self, world: &World, now: u64) -> u64 {
         let calm = self.spots(world, now).iter().all(|(flight, _)| flight.said == Said::Beat);
         if calm { 6 * FRAME } else { FRAME }
     }
 
-    /// When the next cell of the picture changes though nothing happens, wall time in microseconds: a message or a bar goes
-    /// on, or what was seen long enough goes. Nothing moves: never.
+    /// Returns the wall time at which the diagram next changes without an event, because a message
+    /// or bar moves or a label expires. Returns `None` if nothing is moving.
     pub fn next(&self, world: &World, now: u64) -> Option<u64> {
         let step = |from: u64, whole: u64| {
             let step = (whole / STEPS).max(1);
@@ -239,7 +245,7 @@ mod tests {
     use crate::world::event::{Link, Message, Process, What};
     use crate::world::{Event, World};
 
-    /// A world 25 times slower than life: a message can be followed.
+    /// Returns a world at 1/25 speed, in which a message can be followed.
     fn slow() -> World {
         World { speed: 0.04, ..World::default() }
     }
@@ -266,7 +272,7 @@ mod tests {
         pulse.spots(&slow(), now).first().map(|s| s.1)
     }
 
-    /// A message travels as long as it really takes, rests until it was seen, then it is gone.
+    /// A message moves for its real flight time, rests until it has been seen, and then disappears.
     #[test]
     fn a_message_can_be_followed() {
         let mut pulse = Pulse::default();
@@ -278,9 +284,8 @@ mod tests {
         assert_eq!(only(&pulse, SEEN), None);
     }
 
-    /// A held message waits where it is, however long, until it is delivered.
     #[test]
-    fn a_held_message_waits() {
+    fn a_held_message_stays_until_it_is_delivered() {
         let mut pulse = Pulse::default();
         pulse.see(&sent(0));
         pulse.see(&event(1, What::Link(Link::Held { id: "n1#1".into() })));
@@ -290,9 +295,9 @@ mod tests {
         assert_eq!(only(&pulse, 1001 * SEEN), None);
     }
 
-    /// Who is killed at full speed takes with it what it had under way: no freeze may show it as held.
+    /// Otherwise a later freeze would show them as held.
     #[test]
-    fn the_dead_have_nothing_under_way() {
+    fn messages_of_a_killed_node_are_dropped_at_full_speed() {
         let (mut pulse, mut world) = (Pulse::default(), World::default());
         let ended = Event {
             who: "n1".into(),
@@ -306,9 +311,9 @@ mod tests {
         assert_eq!((world.links.flying.len(), only(&pulse, SEEN)), (0, None));
     }
 
-    /// The screen sleeps until the next cell changes: not for ever, not needlessly, and never in a frozen world.
+    /// The screen sleeps exactly until the next cell changes, and indefinitely in a frozen world.
     #[test]
-    fn the_picture_tells_when_it_changes() {
+    fn the_next_change_is_predicted() {
         let mut pulse = Pulse::default();
         assert_eq!(pulse.next(&slow(), 0), None);
         pulse.see(&sent(0));
@@ -320,9 +325,8 @@ mod tests {
         assert_eq!(pulse.next(&slow(), 2 * SEEN), None);
     }
 
-    /// While the world is frozen a timer stands, and afterwards it goes on from there.
     #[test]
-    fn a_frozen_timer_stands() {
+    fn a_timer_pauses_while_time_is_frozen() {
         let mut pulse = Pulse::default();
         pulse.see(&event(300, What::Clock { speed: 1.0, frozen: true }));
         assert_eq!(pulse.share((100, 1000), 900), 0.2);

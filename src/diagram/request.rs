@@ -1,5 +1,6 @@
-//! The way of the last request to a volume: from the kernel through the client's translators down to the disks. The stations stand
-//! in the order in which a request comes by them; each is lit when it was there, and says what happened.
+//! The path of the last request to a volume, from the kernel through the client's translators to
+//! the bricks. The layers are listed in the order in which a request passes them. Each layer is
+//! highlighted once the request has reached it, and says what it did.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +9,7 @@ use ratatui::layout::Rect;
 use ratatui::style::Modifier;
 
 use super::canvas::Canvas;
-use super::caption::say;
+use super::caption::draw_storage_caption;
 use super::headline::Sentences;
 use super::name_table::beside;
 use super::scene::Scene;
@@ -17,19 +18,20 @@ use super::width::{columns, left};
 use crate::world::World;
 use crate::world::volume::Step;
 
-/// The stations before the network, and the colour of those who run them: the kernel, the client.
-const STATIONS: [(&str, u64); 6] =
+/// The layers before the network, each with the colour of its owner: the kernel or the client.
+const LAYERS: [(&str, u64); 6] =
     [("vfs", 2), ("fuse", 2), ("write-behind", 1), ("dht", 1), ("afr", 1), ("client", 1)];
-/// Columns of a station's name, and of what it is there for.
+/// The width of a layer's name and the width of its description.
 const NAME: u16 = 14;
 const DOES: u16 = 29;
-/// A request that took so long was followed by eye, in microseconds.
+/// A request that took this many microseconds was being followed in slow motion.
 const LONG: u64 = 2_000_000;
-/// For so long a request is news, and one that was followed is looked at.
-const NEWS: u64 = 6_000_000;
-const LOOK: u64 = 20_000_000;
+/// How long a request is shown, and how long a followed request is shown, in microseconds.
+const SHOWN_FOR: u64 = 6_000_000;
+const FOLLOWED_FOR: u64 = 20_000_000;
 
-/// The steps of the youngest request of which one knows what it asks. What the lab's step was prepared with is none of the person's.
+/// Returns the steps of the newest request whose operation is known. Requests from the lab's setup
+/// are ignored.
 fn last<'a>(scene: &Scene<'a>) -> Vec<&'a Step> {
     let is_new = |step: &&Step| step.at > scene.step_start.1;
     let steps: Vec<&Step> = scene.world.volume.steps.iter().filter(is_new).collect();
@@ -40,67 +42,68 @@ fn last<'a>(scene: &Scene<'a>) -> Vec<&'a Step> {
     requests.into_iter().rev().map(of).find(|steps| subject(steps).is_some()).unwrap_or_default()
 }
 
-/// Whether somebody follows a request: time is slow, or was.
+/// Returns whether the user is following a request, because time is or was slowed down.
 pub fn is_followed(scene: &Scene<'_>) -> bool {
     let steps = last(scene);
     let (Some(first), Some(last)) = (steps.first(), steps.last()) else { return false };
     let slow = scene.world.speed < 1.0 || scene.world.frozen;
-    (slow || last.at - first.at > LONG) && scene.now < last.at + LOOK
+    (slow || last.at - first.at > LONG) && scene.now < last.at + FOLLOWED_FOR
 }
 
-/// When the last request is no news any more.
+/// Returns the wall time at which the last request stops being shown.
 pub fn fades(world: &World) -> Option<u64> {
-    world.volume.steps.back().map(|step| step.at + NEWS)
+    world.volume.steps.back().map(|step| step.at + SHOWN_FOR)
 }
 
-/// What goes to a brick right now, for which file, and whether it is there.
+/// Returns the operation just sent to `brick`, its file, and whether it has arrived.
 pub fn to<'a>(scene: &Scene<'a>, brick: &str) -> Option<(&'a str, &'a str, bool)> {
     let steps = last(scene);
     let (what, path) = subject(&steps)?;
     let sent = |step: &&&Step| {
         step.layer == "client" && step.args.get("brick").is_some_and(|to| to == brick)
     };
-    let sent = steps.iter().find(sent).filter(|step| scene.now < step.at + NEWS);
+    let sent = steps.iter().find(sent).filter(|step| scene.now < step.at + SHOWN_FOR);
     sent.map(|_| (what, path, steps.iter().any(|step| step.layer == "posix" && step.who == brick)))
 }
 
-/// What is asked, in a plain word where there is one.
+/// Returns the everyday name of a file operation, or `fop` itself if it has none.
 pub fn word(scene: &Scene<'_>, fop: &str) -> String {
     scene.texts.find(&format!("fop-{fop}")).unwrap_or_else(|| fop.to_owned())
 }
 
-/// What is asked, and of which file.
+/// Returns the operation and the file of a request.
 fn subject<'a>(steps: &[&'a Step]) -> Option<(&'a str, &'a str)> {
     let arg = |name: &str| steps.iter().find_map(|step| step.args.get(name));
     Some((arg("fop")?, arg("path").or_else(|| arg("name"))?.trim_start_matches('/')))
 }
 
-/// Draws the stations, and below them the bricks.
+/// Draws the layers, with the bricks below them.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let (steps, texts) = (last(scene), &scene.texts);
     let Some((what, path)) = subject(&steps) else {
-        say(
+        draw_storage_caption(
             &mut canvas,
             scene,
             Sentences { rest: texts.get("request-empty"), ..Sentences::default() },
         );
         return;
     };
-    let blanks = [("what", word(scene, what).into()), ("path", path.into())];
-    let head = texts.with("request-head", &blanks);
+    let args = [("what", word(scene, what).into()), ("path", path.into())];
+    let head = texts.with("request-head", &args);
     let done = steps.iter().any(|step| ["way-done", "way-missed"].contains(&step.note.as_str()));
     let (rest, why) =
         if done { ("request-done", None) } else { ("request-rest", Some("request-why")) };
     let why = why.map(|why| texts.get(why)).unwrap_or_default();
-    let rest = say(&mut canvas, scene, Sentences { head, rest: texts.get(rest), why });
+    let rest =
+        draw_storage_caption(&mut canvas, scene, Sentences { head, rest: texts.get(rest), why });
     let now = steps.last().map(|step| (step.layer.as_str(), step.who.as_str()));
-    let air = if rest.height > 2 * 6 + 4 { 2 } else { 1 };
+    let padding = if rest.height > 2 * 6 + 4 { 2 } else { 1 };
     let mut y = rest.y;
-    for (layer, colour) in STATIONS {
+    for (layer, colour) in LAYERS {
         let step = steps.iter().rev().find(|step| step.layer == layer);
         let here = now.is_some_and(|(at, _)| at == layer);
-        station(
+        draw_layer(
             &mut canvas,
             scene,
             Rect { y, height: 1, ..rest },
@@ -108,14 +111,14 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
             step.copied(),
             here,
         );
-        y += air;
+        y += padding;
     }
     let below = Rect { y, height: rest.bottom().saturating_sub(y), ..rest };
     disks(&mut canvas, scene, below, &steps);
 }
 
-/// One station: what it is there for, and what happened there last.
-fn station(
+/// Draws one layer: its purpose and its last action.
+fn draw_layer(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
     at: Rect,
@@ -130,34 +133,29 @@ fn station(
         None => theme.on(Paint::Soft(colour), Paint::Dark(colour)),
     };
     let x = canvas.put(at.x + 1, at.y, &left(&format!(" {layer}"), NAME.into()), style) + 1;
-    let room = at.right().saturating_sub(x);
+    let space = at.right().saturating_sub(x);
     let does = texts.get(&format!("does-{layer}"));
-    let Some(step) = step.filter(|_| room > DOES + 20) else {
-        canvas.fit(x, at.y, room, &does, scene.of(Paint::Text));
+    let Some(step) = step.filter(|_| space > DOES + 20) else {
+        canvas.fit(x, at.y, space, &does, scene.of(Paint::Text));
         return;
     };
     canvas.fit(x, at.y, DOES - 1, &does, scene.of(Paint::Dim));
-    let blanks: Vec<_> = step
+    let args: Vec<_> = step
         .args
         .iter()
         .map(|(key, value)| (key.as_str(), plain(scene, key, value).into()))
         .collect();
-    canvas.fit(
-        x + DOES,
-        at.y,
-        room - DOES,
-        &texts.with(&step.note, &blanks),
-        scene.of(Paint::Text),
-    );
+    canvas.fit(x + DOES, at.y, space - DOES, &texts.with(&step.note, &args), scene.of(Paint::Text));
 }
 
-/// What a step tells, with plain words for what a message asks.
+/// Formats an argument of a step, translating the names of file operations.
 fn plain(scene: &Scene<'_>, key: &str, value: &str) -> String {
     let words = || value.split('+').map(|fop| word(scene, fop)).collect::<Vec<_>>().join(" + ");
     if key == "fops" { words() } else { value.to_owned() }
 }
 
-/// The bricks to which it goes, lit where it has come in; below each what that means for its disk.
+/// Draws the target bricks, highlighted once the request has arrived, each with the system call
+/// that it made.
 fn disks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, steps: &[&Step]) {
     let mut bricks: Vec<&str> = Vec::new();
     for brick in
@@ -191,7 +189,7 @@ fn disks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, steps: &[&Step]
             &left(&name, at.width.into()),
             style.add_modifier(Modifier::BOLD),
         );
-        // What is asked for itself, not the notes about it; where it lies is known.
+        // Show the operation itself rather than the changelog updates, and omit the brick's path.
         let calls = steps
             .iter()
             .filter(|step| step.who == *brick)

@@ -1,65 +1,66 @@
-//! Colours: a hue is a term, brightness is certainty, and nothing else has a colour but yes and no.
+//! Colours. Hue means Raft term and brightness means certainty. The only other colours are green
+//! for yes and red for no.
 //!
-//! A [`Paint`] says what a colour means; the [`Theme`] knows how it looks on this terminal: in 24 bits, in 256 colours, in
-//! 16, or in none. With 16 colours and with none there are no grounds but the lit ones (reversed where there is no colour),
-//! so a picture must never tell anything by a dark ground alone ([`Theme::grounds`]).
+//! A [`Paint`] is the meaning of a colour. The [`Theme`] maps it to 24-bit colour, 256 colours, 16
+//! colours or none. With 16 colours or none, only bright backgrounds are shown (in reverse video),
+//! so a diagram must never rely on a dark background alone ([`Theme::grounds`]).
 
 use ratatui::style::{Color, Modifier, Style};
 
 use crate::raft::Term;
 
-/// What a colour means.
+/// The meaning of a colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Paint {
-    /// Under everything.
+    /// The background of the whole screen.
     Ground,
-    /// Under the shell.
+    /// The background of the shell.
     Shell,
-    /// Under a pane.
+    /// The background of a pane.
     Pane,
-    /// Under what is past.
+    /// The background of a pane that shows the past.
     Past,
-    /// Under commands, and what belongs to no term.
+    /// The background of commands, and of boxes without a term.
     Raised,
-    /// The way of a message.
+    /// The path of a message.
     Way,
-    /// Text of less weight.
+    /// Secondary text.
     Dim,
     Text,
-    /// Stressed text.
+    /// Emphasised text.
     Bright,
-    /// Text on a lit ground.
+    /// Text on a bright background.
     Ink,
     /// Yes.
     Good,
     /// No.
     Bad,
-    /// Under what was refused.
+    /// The background of a refusal.
     Refused,
-    /// Text on that.
+    /// The text of a refusal.
     Refusal,
-    /// A term, lit: it is settled.
+    /// The full colour of a term, for something that is settled.
     Lit(Term),
-    /// The running part of a bar.
+    /// The remaining part of a timer bar.
     Half(Term),
-    /// What is not settled yet, and the rest of a bar.
+    /// Something unsettled, and the elapsed part of a timer bar.
     Mid(Term),
-    /// The plate of a follower.
+    /// The box of a follower.
     Dark(Term),
-    /// Text on those three; and the ground of an entry on its way.
+    /// Text on the previous three, and the background of an entry in flight.
     Soft(Term),
 
-    /// The chosen row.
+    /// The selected item.
     Selected,
 }
 
-/// How many colours the terminal has.
+/// The number of colours that the terminal supports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Depth {
     /// None: `NO_COLOR`.
     #[default]
     None,
-    /// The sixteen, whose looks are the terminal's own.
+    /// The 16 standard colours, whose appearance depends on the terminal.
     Sixteen,
     /// 256.
     Indexed,
@@ -68,13 +69,13 @@ pub enum Depth {
 }
 
 impl Depth {
-    /// What the environment tells: `NO_COLOR` (no-color.org), `COLORTERM`, `TERM`.
+    /// Detects the depth from `NO_COLOR` (no-color.org), `COLORTERM` and `TERM`.
     pub fn of_environment() -> Self {
         let get = |name| std::env::var(name).unwrap_or_default();
-        Self::told(&get("NO_COLOR"), &get("COLORTERM"), &get("TERM"))
+        Self::detect(&get("NO_COLOR"), &get("COLORTERM"), &get("TERM"))
     }
 
-    fn told(no_color: &str, colorterm: &str, term: &str) -> Self {
+    fn detect(no_color: &str, colorterm: &str, term: &str) -> Self {
         match (colorterm, term) {
             _ if !no_color.is_empty() => Self::None,
             ("truecolor" | "24bit", _) => Self::Full,
@@ -85,7 +86,7 @@ impl Depth {
     }
 }
 
-/// A colour in 24 bits, and the one of the 256 that stands for it.
+/// A 24-bit colour and its substitute in the 256-colour palette.
 type Shade = (u32, u8);
 
 /// The colours of a theme.
@@ -105,15 +106,16 @@ struct Palette {
     bad: Shade,
     refused: u8,
     refusal: u8,
-    /// What the shares of a term's colour are mixed with.
+    /// The colour with which a term's colour is mixed to dim it.
     base: u32,
-    /// Terms 1 to 8 in 24 bits; in the 256 colours lit, half, mid, dark, and text; and in the 16 colours.
+    /// For terms 1 to 8: the 24-bit colour; the 256-colour indexes for `Lit`, `Half`, `Mid`, `Dark`
+    /// and `Soft`; and the 16-colour value.
     terms: [(u32, [u8; 5], Color); 8],
     /// Yes and no in the 16 colours.
     sixteen: [Color; 2],
 }
 
-/// The themes there are.
+/// All themes.
 const PALETTES: [Palette; 3] = [
     Palette {
         name: "dark",
@@ -204,7 +206,7 @@ const PALETTES: [Palette; 3] = [
     },
 ];
 
-/// How each [`Paint`] looks.
+/// The appearance of each [`Paint`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Theme {
     index: usize,
@@ -212,33 +214,34 @@ pub struct Theme {
 }
 
 impl Theme {
-    /// The theme of this name (`dark`, `light`, `contrast`), the first if there is none.
+    /// Returns the theme with this name (`dark`, `light` or `contrast`). An unknown name gives
+    /// `dark`.
     pub fn new(name: &str, depth: Depth) -> Self {
         Self { index: PALETTES.iter().position(|p| p.name == name).unwrap_or(0), depth }
     }
 
-    /// The next theme.
+    /// Returns the next theme, wrapping around.
     #[must_use]
     pub fn next(self) -> Self {
         Self { index: (self.index + 1) % PALETTES.len(), ..self }
     }
 
-    /// Its name.
+    /// Returns the name of the theme.
     pub fn name(self) -> &'static str {
         self.palette().name
     }
 
-    /// Whether there are no colours at all.
+    /// Returns whether colour is disabled.
     pub fn colourless(self) -> bool {
         self.depth == Depth::None
     }
 
-    /// Whether a dark ground is to be seen. Where it is not, an outline must tell.
+    /// Returns whether dark backgrounds are visible. If they are not, diagrams must draw outlines.
     pub fn grounds(self) -> bool {
         matches!(self.depth, Depth::Indexed | Depth::Full)
     }
 
-    /// Text of this paint, on whatever is there.
+    /// Returns the style of text in this colour on the existing background.
     pub fn of(self, paint: Paint) -> Style {
         match paint {
             Paint::Selected => self.on(Paint::Ink, Paint::Text),
@@ -251,7 +254,7 @@ impl Theme {
         Style::new().fg(self.colour(paint))
     }
 
-    /// Text of the paint `ink` on a ground of the paint `ground`.
+    /// Returns the style of text in the colour `ink` on the background `ground`.
     pub fn on(self, ink: Paint, ground: Paint) -> Style {
         use Paint::{Bad, Bright, Good, Lit, Soft, Text};
         let lit = matches!(ground, Lit(_) | Soft(_) | Good | Bad | Text | Bright);
@@ -262,7 +265,8 @@ impl Theme {
         }
     }
 
-    /// Ink that rises out of the ground `from` to the full `paint`, at this share of it.
+    /// Returns the style of text that is faded from the background `from` to `paint` by the
+    /// fraction `share`.
     pub fn rise(self, from: Paint, paint: Paint, share: f64) -> Style {
         let colour = match (self.depth, paint) {
             (Depth::Full, _) => rgb(mix(self.bits(from), self.bits(paint), share)),
@@ -327,7 +331,7 @@ impl Theme {
         }
     }
 
-    /// What is no mixture.
+    /// Returns a colour that comes directly from the palette.
     fn plain(self, paint: Paint) -> Shade {
         let palette = self.palette();
         match paint {
@@ -347,7 +351,7 @@ impl Theme {
     }
 }
 
-/// Which of the eight colours a term wears. Term 0 is before the first, and wears that of the eighth.
+/// Returns the index of a term's colour. The eight colours repeat, and term 0 uses the last one.
 fn hue(term: Term) -> usize {
     usize::try_from((term + 7) % 8).unwrap_or(0)
 }
@@ -356,7 +360,7 @@ fn rgb(bits: u32) -> Color {
     Color::from_u32(bits)
 }
 
-/// `share` of `b` in `a`.
+/// Blends the fraction `share` of `b` into `a`.
 fn mix(a: u32, b: u32, share: f64) -> u32 {
     let part = |shift: u32| {
         let (a, b) = (f64::from(a >> shift & 0xFF), f64::from(b >> shift & 0xFF));
@@ -373,14 +377,14 @@ mod tests {
 
     const DEPTHS: [Depth; 2] = [Depth::Indexed, Depth::Full];
 
-    /// Relative luminance, as WCAG 2 defines it.
+    /// Returns the relative luminance as WCAG 2 defines it.
     fn luminance(colour: Color) -> f64 {
         let cube = |i: u8| f64::from([0u8, 95, 135, 175, 215, 255][usize::from(i)]);
         let [r, g, b] = match colour {
             Color::Rgb(r, g, b) => [r, g, b].map(f64::from),
             Color::Indexed(i @ 232..) => [f64::from(8 + 10 * (i - 232)); 3],
             Color::Indexed(i) => [cube((i - 16) / 36), cube((i - 16) / 6 % 6), cube((i - 16) % 6)],
-            other => panic!("{other} has no known looks"),
+            other => panic!("{other} has no known RGB value"),
         };
         let linear = |c: f64| {
             if c <= 10.0 { c / 255.0 / 12.92 } else { ((c / 255.0 + 0.055) / 1.055).powf(2.4) }
@@ -393,7 +397,7 @@ mod tests {
         (a.max(b) + 0.05) / (a.min(b) + 0.05)
     }
 
-    /// Whatever is written can be read: a contrast of 4 or more in every theme, in 24 bits and in 256 colours.
+    /// Text has a contrast of at least 4:1 in every theme, with 24-bit and with 256 colours.
     #[test]
     fn every_text_can_be_read() {
         let terms = (1..=8).flat_map(|t| {
@@ -426,16 +430,16 @@ mod tests {
         assert!(pale.is_empty(), "{}", pale.join("\n"));
     }
 
-    /// The environment tells how many colours there are, and NO_COLOR holds in any case.
     #[test]
-    fn the_environment_tells_the_depth() {
-        assert_eq!(Depth::told("", "truecolor", "xterm"), Depth::Full);
-        assert_eq!(Depth::told("", "", "xterm-256color"), Depth::Indexed);
-        assert_eq!(Depth::told("", "", "linux"), Depth::Sixteen);
-        assert_eq!(Depth::told("1", "truecolor", "xterm-256color"), Depth::None);
+    fn the_depth_comes_from_the_environment_and_no_color_wins() {
+        assert_eq!(Depth::detect("", "truecolor", "xterm"), Depth::Full);
+        assert_eq!(Depth::detect("", "", "xterm-256color"), Depth::Indexed);
+        assert_eq!(Depth::detect("", "", "linux"), Depth::Sixteen);
+        assert_eq!(Depth::detect("1", "truecolor", "xterm-256color"), Depth::None);
     }
 
-    /// Eight terms in a row have colours of their own, lit and dark, however many the terminal has; the ninth wears that of the first.
+    /// Eight consecutive terms have distinct bright and dark colours at every depth. The ninth
+    /// repeats the first.
     #[test]
     fn a_term_has_its_colour() {
         for (name, depth) in ["dark", "light", "contrast"]

@@ -1,6 +1,9 @@
-//! The row of eras: who led which term, in its colour; dark where nobody did. Of storage: how many copies there were, or which
-//! branches. Long eras are wide, but the last ones can always be read. With a second row there are dots above it: how many messages
-//! there were.
+//! The timeline. For Raft it shows the leader of each term in the term's colour, and grey periods
+//! without a leader. For storage it shows how many replicas were up, or which branches were
+//! mounted.
+//!
+//! Longer periods are wider, but every period keeps a label, and the last two get their full label
+//! if it fits. With a second row, a histogram above the timeline shows the number of messages.
 
 use std::ops::Range;
 
@@ -16,19 +19,20 @@ use crate::raft::Term;
 use crate::world::World;
 use crate::world::storage_era::{Storage, StorageEra};
 
-/// The least columns of an era that is not among the last.
-const LEAST: usize = 4;
-/// A minute in microseconds: a time without a leader is drawn no longer, for perhaps the world was closed for days.
+/// The minimum width of a period.
+const MIN_WIDTH: usize = 4;
+/// A grey period is drawn as lasting at most this many microseconds, because the world may have
+/// been closed for days.
 const MINUTE: u64 = 60_000_000;
 
-/// A stretch of time: its texts from long to short, and its term if somebody led, or its colour.
+/// A period: its labels from longest to shortest, its colour (a term), and its time range.
 struct Span {
     texts: Vec<String>,
     term: Option<Term>,
     time: Range<u64>,
 }
 
-/// Draws the row, or both.
+/// Draws the timeline.
 pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     let (theme, area, world) = (canvas.theme, canvas.area, scene.world);
     let mut now = clock(world, world.at);
@@ -39,21 +43,22 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     if frozen {
         now = format!(" {} {now}", scene.tr("clock-frozen"));
     }
-    let room = usize::from(area.width).saturating_sub(columns(&now));
+    let space = usize::from(area.width).saturating_sub(columns(&now));
     let is_storage =
         world.raft.eras.is_empty() || scene.placement.is_about_storage && !world.storage.is_empty();
     let spans_of = if is_storage { storage_spans } else { raft_spans };
     let mut spans = spans_of(world, &scene.texts);
-    // Before the nodes began anew others led: that time is told as it was then.
-    let anew = |now| spans.first().is_none_or(|first| first.time.start > now);
-    let then = scene.moment.filter(|moment| scene.past && anew(moment.now));
+    // If the user has rewound to before the cluster was replaced, show the leaders of the old
+    // cluster.
+    let precedes_cluster = |now| spans.first().is_none_or(|first| first.time.start > now);
+    let then = scene.moment.filter(|moment| scene.past && precedes_cluster(moment.now));
     let then =
         then.map(|moment| spans_of(&moment.world, &scene.texts)).filter(|then| !then.is_empty());
     spans = then.unwrap_or(spans);
     let y = area.bottom().saturating_sub(1);
     let title =
         if is_storage && !spans.is_empty() { scene.tr("timeline-title") } else { String::new() };
-    let (heading, widths) = fit(&spans, room, &title, &scene.texts);
+    let (heading, widths) = fit(&spans, space, &title, &scene.texts);
     let mut x = canvas.put(area.x, y, &heading, scene.of(Paint::Dim));
     let mut separator = None;
     for (span, width) in spans.iter().rev().zip(widths).collect::<Vec<_>>().into_iter().rev() {
@@ -74,7 +79,7 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
             let long = (span.time.end - span.time.start).max(1);
             let past = scene.now.saturating_sub(span.time.start) * u64::from(end - x) / long;
             let from = x + u16::try_from(past).unwrap_or(0);
-            // What was still to come then.
+            // Dim the part that is after the displayed moment.
             let ground = span.term.map_or(Paint::Ground, Paint::Dark);
             canvas.tint(
                 Rect { x: from, y, width: end - from, height: 1 },
@@ -96,13 +101,13 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>) {
     canvas.put(at, y, &now, style);
 }
 
-/// A moment as the world's clock shows it.
+/// Formats a wall time as minutes and seconds since the world was created.
 fn clock(world: &World, at: u64) -> String {
     let seconds = at.saturating_sub(world.began) / 1_000_000;
     format!(" {}:{:02} ", seconds / 60, seconds % 60)
 }
 
-/// How many messages there were, up to four dots high.
+/// Draws the histogram of messages, up to four dots high.
 fn dots(canvas: &mut Canvas<'_>, scene: &Scene<'_>, span: &Span, cells: Range<u16>) {
     let tally = &scene.world.links.tally;
     let most = tally.counts.iter().max().copied().unwrap_or(0).max(1);
@@ -139,7 +144,7 @@ fn raft_spans(world: &World, texts: &Texts) -> Vec<Span> {
             texts.with(id, &[("leader", era.leader.as_str().into()), ("term", era.term.into())])
         };
         let mut words = vec![name("era-leads"), name("era-term"), era.term.to_string()];
-        // An old leader that has not heard of it.
+        // An earlier leader may not have learned of the new term yet.
         let still = eras[..i].iter().rev().find(|old| i + 1 == eras.len() && old.until.is_none());
         let still = still.map(|old| {
             texts.with(
@@ -166,20 +171,21 @@ fn raft_spans(world: &World, texts: &Texts) -> Vec<Span> {
     spans
 }
 
-/// An era of storage: whole copies are lit, and so is the colour of the topmost branch.
+/// Returns the span for a period of storage. It is coloured if all replicas are up, or in the
+/// colour of the top branch.
 fn storage(world: &World, era: &StorageEra, end: u64, texts: &Texts) -> Span {
     let (words, term) = match &era.of {
         Storage::Nothing => (vec![texts.get("era-nothing")], None),
         Storage::Volume { name, up, all, replicated } => {
             let id = if *replicated { "era-copies" } else { "era-bricks" };
             let copies = texts.with(id, &[("up", (*up).into()), ("all", (*all).into())]);
-            let blanks = [
+            let args = [
                 ("volume", name.as_str().into()),
                 ("copies", copies.as_str().into()),
                 ("files", era.behind.into()),
             ];
             (
-                vec![texts.with("era-volume", &blanks), copies, format!("{up}/{all}")],
+                vec![texts.with("era-volume", &args), copies, format!("{up}/{all}")],
                 (up == all).then_some(1),
             )
         }
@@ -203,13 +209,13 @@ fn storage(world: &World, era: &StorageEra, end: u64, texts: &Texts) -> Span {
 
 /// Returns the heading of the timeline and the widths of the spans that fit after it. The heading
 /// is `title`, followed by the number of older spans that do not fit.
-fn fit(spans: &[Span], room: usize, title: &str, texts: &Texts) -> (String, Vec<usize>) {
+fn fit(spans: &[Span], space: usize, title: &str, texts: &Texts) -> (String, Vec<usize>) {
     let heading = |hidden: usize| {
         let earlier = (hidden > 0).then(|| texts.with("timeline-earlier", &[("n", hidden.into())]));
         let words = Some(title.to_owned()).filter(|it| !it.is_empty()).into_iter().chain(earlier);
         words.map(|word| format!(" {word} ")).collect::<String>()
     };
-    let after = |heading: String| widths(spans, room.saturating_sub(columns(&heading)));
+    let after = |heading: String| widths(spans, space.saturating_sub(columns(&heading)));
     let mut widths = after(heading(0));
     if widths.len() < spans.len() {
         widths = after(heading(spans.len()));
@@ -217,13 +223,14 @@ fn fit(spans: &[Span], room: usize, title: &str, texts: &Texts) -> (String, Vec<
     (heading(spans.len() - widths.len()), widths)
 }
 
-/// The columns of each span with the gap behind it, the last one first. What does not fit any more has none.
-fn widths(spans: &[Span], room: usize) -> Vec<usize> {
-    let mut left = room;
+/// Returns the width of each span including its gap, the newest first. Older spans that do not fit
+/// are omitted.
+fn widths(spans: &[Span], space: usize) -> Vec<usize> {
+    let mut left = space;
     let mut least = Vec::new();
     for (i, span) in spans.iter().rev().enumerate() {
-        let shortest = span.texts.last().map_or(0, |text| columns(text) + 2).max(LEAST);
-        let longest = span.texts.first().map_or(LEAST, |text| columns(text) + 3);
+        let shortest = span.texts.last().map_or(0, |text| columns(text) + 2).max(MIN_WIDTH);
+        let longest = span.texts.first().map_or(MIN_WIDTH, |text| columns(text) + 3);
         let want = if i == 0 || i == 1 && longest <= left { longest } else { shortest };
         if want > left && i > 0 {
             break;

@@ -1,10 +1,11 @@
-//! A union: first what one sees, each name in the colour of the layer that gives it; then a column a layer, the writable one first.
+//! The union diagram. The first column is the merged view, with each name in the colour of the
+//! branch that provides it. One column per branch follows, the topmost first.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use super::canvas::Canvas;
-use super::caption::{last, say};
+use super::caption::{draw_storage_caption, last};
 use super::headline::Sentences;
 use super::name_table::{self, Cell, Head};
 use super::scene::Scene;
@@ -19,24 +20,28 @@ use crate::world::{What, World};
 /// The maximum number of unchanged names that are listed rather than counted.
 const FEW: usize = 8;
 
-/// Draws the union in which something happened last.
+/// Draws the most recently used union.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let mounts = &scene.world.union.mounts;
     let Some((at, mount)) = mounts.iter().max_by_key(|(_, mount)| mount.at) else {
         let rest = scene.tr("union-empty");
-        say(&mut canvas, scene, Sentences { rest, ..Sentences::default() });
+        draw_storage_caption(&mut canvas, scene, Sentences { rest, ..Sentences::default() });
         return;
     };
     let why = last(scene, |what| matches!(what, What::Union(_)));
     let head = scene.texts.with("union-head", &[("branches", mount.branches.len().into())]);
-    let rest = say(&mut canvas, scene, Sentences { head, rest: scene.tr("union-rest"), why });
+    let rest = draw_storage_caption(
+        &mut canvas,
+        scene,
+        Sentences { head, rest: scene.tr("union-rest"), why },
+    );
     let name = at.trim_end_matches('/').rsplit('/').next().unwrap_or(at).to_owned();
     let seen = Head { name: [name, String::new()], below: scene.tr("union-seen"), colour: None };
     layers(&mut canvas, scene, rest, seen, mount);
 }
 
-/// The names of a union and the layers that have them; `seen` heads the first column.
+/// Draws the table of a union's names and branches. `seen` is the header of the merged view.
 pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head, mount: &Mount) {
     let paths = mount.branches.iter().map(|branch| &branch.path);
     let colours: Vec<Term> =
@@ -51,7 +56,7 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
     let row = |name: &UnionName| {
         let shown =
             name.path.trim_start_matches('/').to_owned() + if name.folder { "/" } else { "" };
-        // The names may be of a moment when there were more branches.
+        // The names may have been read before a branch was removed.
         let seen = match name.given.first().and_then(|i| colours.get(*i)) {
             Some(colour) => Cell::Lit(*colour, shown),
             None => Cell::Dim(shown),
@@ -66,8 +71,9 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
     canvas.fit(area.x + 3, below, area.width.saturating_sub(4), &summary, scene.of(Paint::Dim));
 }
 
-/// A layer's colour, which it keeps whatever else comes and goes: the lowest of the first union has the first. `now`: the branches of
-/// the union that is looked at, topmost first.
+/// Returns the colour of a branch, which stays the same when other branches are added or removed.
+/// Colours are assigned from the bottom of the first union upwards. `now` lists the branches of the
+/// displayed union, the topmost first.
 pub fn colour<'a>(
     world: &'a World,
     now: impl DoubleEndedIterator<Item = &'a String>,
@@ -86,13 +92,14 @@ pub fn colour<'a>(
     known.iter().take_while(|path| **path != layer).count() as Term + 1
 }
 
-/// What a person calls a branch: `writable`, and `aufstest1` for `/var/lib/lxc/aufstest1/rootfs`.
+/// Returns the short name of a branch: its last component, or `aufstest1` for
+/// `/var/lib/lxc/aufstest1/rootfs`.
 pub fn short(path: &str) -> &str {
     let mut parts = path.trim_end_matches('/').rsplit('/').filter(|part| *part != "rootfs");
     parts.next().filter(|part| !part.is_empty()).unwrap_or(path)
 }
 
-/// What a layer has of a name.
+/// Returns the cell for a name in one branch.
 fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cell {
     match () {
         () if name.hidden.contains(&branch) => Cell::Dark(colour, scene.tr("union-hidden")),
@@ -142,10 +149,10 @@ fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a Union
     (listed, summary.join("   "))
 }
 
-/// The name that a happening changed.
+/// Returns the path that an event changed.
 fn changed(what: &What) -> Option<&str> {
-    let What::Union(happening) = what else { return None };
-    match happening {
+    let What::Union(event) = what else { return None };
+    match event {
         UnionEvent::Placed { path, .. }
         | UnionEvent::CopiedUp { path, .. }
         | UnionEvent::WhiteoutMade { path, .. }

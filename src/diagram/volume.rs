@@ -1,5 +1,6 @@
-//! A volume: its mount spans the servers like a roof, and what is written goes down to the bricks. A brick is a plate with its files
-//! in it: lit where a copy is current, dark where it is old. Before there is a volume the servers stand there, and whom they know.
+//! The volume diagram. The mount point is a bar across the top, and writes travel down from it to
+//! the bricks. Each brick is a box that lists its files: bright if the copy is current, dim if it
+//! is stale. Before a volume exists, the diagram shows the servers and their peers.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -11,7 +12,7 @@ use ratatui::style::Modifier;
 use ratatui::text::Line;
 
 use super::canvas::Canvas;
-use super::caption::say;
+use super::caption::draw_storage_caption;
 use super::headline::Sentences;
 use super::name_table::{Cell, beside, surplus};
 use super::scene::Scene;
@@ -27,41 +28,42 @@ use crate::world::volume::{Copies, Copy};
 use crate::world::world_state::{Process, State};
 use crate::world::{Event, What};
 
-/// The least columns of a brick.
-const LEAST: u16 = 17;
+/// The minimum width of a brick.
+const MIN_BRICK_WIDTH: u16 = 17;
 
-/// Draws the servers, with what the volume in which something happened last has on them.
+/// Draws the most recently used volume, or the pool if there is no volume.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let (sentences, paint): (_, fn(&mut Canvas<'_>, &Scene<'_>, Rect)) =
         match scene.world.volume.latest() {
             Some(volume) => (sentences(scene, volume), bricks),
-            None => (acquaintance(scene), pool),
+            None => (pool_caption(scene), pool),
         };
-    let rest = say(&mut canvas, scene, sentences);
+    let rest = draw_storage_caption(&mut canvas, scene, sentences);
     paint(&mut canvas, scene, rest);
 }
 
-/// The servers with a manager, and whether one knows another and reaches it.
-fn managers<'a>(scene: &Scene<'a>) -> (Vec<&'a str>, impl Fn(&str, &str) -> bool) {
+/// Returns the servers that have glusterd, and a function that tests whether two of them are
+/// connected peers.
+fn servers_and_peers<'a>(scene: &Scene<'a>) -> (Vec<&'a str>, impl Fn(&str, &str) -> bool) {
     let world = scene.world;
     let known = || world.volume.pool.values().flatten().map(|(peer, _)| peer);
-    // One that was switched off and that nobody knows is not there.
+    // Omit a server that is down and is not a peer of any other.
     let is_there = |one: &&Process| {
         one.role == "glusterd" && (one.is_alive() || known().any(|peer| *peer == one.machine))
     };
-    let managers = world.processes.values().filter(is_there);
+    let servers_and_peers = world.processes.values().filter(is_there);
     let knows = |a: &str, b: &str| {
         let peers = world.volume.pool.get(&format!("{a}/glusterd"));
         peers.is_some_and(|peers| peers.iter().any(|(peer, up)| peer == b && *up))
     };
-    let all: BTreeSet<&str> = managers.map(|process| process.machine.as_str()).collect();
+    let all: BTreeSet<&str> = servers_and_peers.map(|process| process.machine.as_str()).collect();
     (all.into_iter().collect(), move |a: &str, b: &str| knows(a, b) || knows(b, a))
 }
 
-/// How far the pool is.
-fn acquaintance(scene: &Scene<'_>) -> Sentences {
-    let (servers, knows) = managers(scene);
+/// Returns the caption for a pool without volumes.
+fn pool_caption(scene: &Scene<'_>) -> Sentences {
+    let (servers, knows) = servers_and_peers(scene);
     let texts = &scene.texts;
     let alone: Vec<&str> =
         servers.iter().copied().filter(|a| !servers.iter().any(|b| knows(a, b))).collect();
@@ -71,15 +73,15 @@ fn acquaintance(scene: &Scene<'_>) -> Sentences {
         (_, 0) => "pool-whole",
         _ => "pool-part",
     };
-    let blanks = [("count", servers.len().into()), ("alone", texts.list(&alone).into())];
-    let say = |id: &str| texts.with(id, &blanks);
+    let args = [("count", servers.len().into()), ("alone", texts.list(&alone).into())];
+    let say = |id: &str| texts.with(id, &args);
     Sentences { head: say(id), rest: say(&format!("{id}-rest")), why: say("pool-why") }
 }
 
-/// The servers, lit where they know another.
+/// Draws the servers, highlighting those that have peers.
 fn pool(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
-    let (servers, knows) = managers(scene);
-    // Each tells of all others.
+    let (servers, knows) = servers_and_peers(scene);
+    // Each box must be tall enough to list all other servers.
     let high = area.height.min(2 + u16::try_from(servers.len()).unwrap_or(0).max(3));
     let area = Rect { height: high, y: area.y + (area.height - high) / 3, ..area };
     for (server, at) in servers.iter().zip(beside(area, servers.len())) {
@@ -90,15 +92,15 @@ fn pool(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
             false => (canvas.theme.on(Paint::Ink, Paint::Lit(1)), Paint::Ink),
         };
         node_box::body(canvas, at, (ground, ground));
-        let (x, room) = (at.x + 2, at.width.saturating_sub(3));
+        let (x, space) = (at.x + 2, at.width.saturating_sub(3));
         let strong =
             if known.is_empty() { scene.of(ink) } else { ground }.add_modifier(Modifier::BOLD);
-        canvas.fit(x, at.y + 1, room, server, strong);
+        canvas.fit(x, at.y + 1, space, server, strong);
         let words = if known.is_empty() { "pool-alone" } else { "pool-knows" };
         let words = scene.texts.with(words, &[("who", scene.texts.list(&known).into())]);
-        let words = wrap(&Line::from(words), room.into());
+        let words = wrap(&Line::from(words), space.into());
         for (line, y) in words.iter().zip(at.y + 2..at.bottom()) {
-            canvas.fit(x, y, room, &line.to_string(), ground);
+            canvas.fit(x, y, space, &line.to_string(), ground);
         }
     }
 }
@@ -107,46 +109,48 @@ fn process<'a>(scene: &Scene<'a>, brick: &Brick) -> Option<&'a Process> {
     scene.world.processes.get(&brick.name())
 }
 
-/// The volume over its bricks, if there is one: those of one replica set side by side.
+/// Draws the mount point and the bricks, with one replica set per row. Does nothing if there is no
+/// volume.
 pub fn bricks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     let Some(volume) = scene.world.volume.latest() else { return };
     let count = volume.bricks.len();
-    let abreast = if volume.is_replicated() {
+    let per_row = if volume.is_replicated() {
         volume.replica
     } else {
-        count.min((area.width / LEAST).max(1).into())
+        count.min((area.width / MIN_BRICK_WIDTH).max(1).into())
     };
-    let lines = u16::try_from(count.div_ceil(abreast)).unwrap_or(u16::MAX).max(1);
+    let lines = u16::try_from(count.div_ceil(per_row)).unwrap_or(u16::MAX).max(1);
     let files = files(scene, volume);
-    // What the plates do not need is for the ways to them; of a larger plate one sees more from afar.
+    // Spare rows lengthen the paths to the bricks, except in large mode, where taller boxes are
+    // easier to read.
     let needed = 6 + 2 * u16::try_from(files.len()).unwrap_or(0).max(2);
-    let spare = if is_far(canvas, scene) {
+    let spare = if is_large(canvas, scene) {
         0
     } else {
         area.height.saturating_sub(needed.saturating_mul(lines) + 2)
     };
     let ways = 1 + spare.clamp(u16::from(area.height > 12), 6);
-    let roof = Rect { x: area.x + 1, width: area.width.saturating_sub(2), height: 1, ..area };
-    self::roof(canvas, scene, volume, roof);
+    let mount_bar = Rect { x: area.x + 1, width: area.width.saturating_sub(2), height: 1, ..area };
+    self::mount_bar(canvas, scene, volume, mount_bar);
     let below = Rect {
-        y: roof.bottom() + ways,
-        height: area.height.saturating_sub(roof.height + ways),
+        y: mount_bar.bottom() + ways,
+        height: area.height.saturating_sub(mount_bar.height + ways),
         ..area
     };
     let high = below.height / lines;
-    for (line, bricks) in (0..).zip((0..count).collect::<Vec<_>>().chunks(abreast)) {
+    for (line, bricks) in (0..).zip((0..count).collect::<Vec<_>>().chunks(per_row)) {
         let row = Rect {
             y: below.y + line * high,
             height: high.saturating_sub(u16::from(line + 1 < lines)),
             ..below
         };
-        for (i, at) in bricks.iter().zip(beside(row, abreast)) {
+        for (i, at) in bricks.iter().zip(beside(row, per_row)) {
             if line == 0 {
                 way(
                     canvas,
                     scene,
                     &volume.bricks[*i],
-                    Rect { y: roof.bottom(), height: ways, ..at },
+                    Rect { y: mount_bar.bottom(), height: ways, ..at },
                 );
             }
             brick(canvas, scene, volume, *i, at, &files);
@@ -154,13 +158,13 @@ pub fn bricks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     }
 }
 
-/// Whether all is drawn large: for a hall, or because there is so much room.
-fn is_far(canvas: &Canvas<'_>, scene: &Scene<'_>) -> bool {
+/// Returns whether to draw large boxes: in presentation mode or in a very tall pane.
+fn is_large(canvas: &Canvas<'_>, scene: &Scene<'_>) -> bool {
     scene.presenting || canvas.area.height > 30
 }
 
-/// The mount, over all of them.
-fn roof(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, at: Rect) {
+/// Draws the bar for the mount point.
+fn mount_bar(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, at: Rect) {
     let mount = scene
         .world
         .volume
@@ -187,7 +191,7 @@ fn roof(canvas: &mut Canvas<'_>, scene: &Scene<'_>, volume: &Volume, at: Rect) {
     canvas.fit(end, at.y, at.right().saturating_sub(end), &words, style);
 }
 
-/// What goes down to a brick: the last request, if it was just now.
+/// Draws the path to a brick, with the last request if it is recent.
 fn way(canvas: &mut Canvas<'_>, scene: &Scene<'_>, brick: &Brick, at: Rect) {
     let up = scene.world.is_up(&brick.name());
     let middle = at.x + at.width / 2;
@@ -214,7 +218,7 @@ fn way(canvas: &mut Canvas<'_>, scene: &Scene<'_>, brick: &Brick, at: Rect) {
     canvas.put(x, at.y + at.height / 2, &text, style.add_modifier(Modifier::BOLD));
 }
 
-/// A brick: its server, its path, what names belong to it, and its files.
+/// Draws a brick: its server, path, hash range and files.
 fn brick(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
@@ -233,7 +237,7 @@ fn brick(
     let style =
         if down { theme.of(Paint::Dim) } else { theme.on(Paint::Soft(set), Paint::Dark(set)) };
     if down {
-        // Its name stands in the outline.
+        // Clear the top edge of the outline for the name.
         node_box::ghost(canvas, at);
         canvas.settle();
         canvas.fill(
@@ -243,16 +247,16 @@ fn brick(
     } else {
         node_box::body(canvas, at, (style, style));
     }
-    let (x, room) = (at.x + 1, at.width.saturating_sub(2));
-    let end = canvas.fit(x, at.y, room, &brick.host, theme.of(Paint::Bright)) + 1;
+    let (x, space) = (at.x + 1, at.width.saturating_sub(2));
+    let end = canvas.fit(x, at.y, space, &brick.host, theme.of(Paint::Bright)) + 1;
     let role = scene.tr(role);
-    if down || columns(&role) <= usize::from((x + room).saturating_sub(end)) {
-        canvas.fit(end, at.y, (x + room).saturating_sub(end), &role, mark);
+    if down || columns(&role) <= usize::from((x + space).saturating_sub(end)) {
+        canvas.fit(end, at.y, (x + space).saturating_sub(end), &role, mark);
     }
-    // The last row of a hall knows a server by its number.
+    // An audience recognises a server by its large number.
     let number: String = brick.host.chars().filter(char::is_ascii_digit).collect();
-    let large = is_far(canvas, scene) && at.height > 7 && room > 26 && number.len() == 1;
-    let (x, room) = if large { (x + 9, room - 9) } else { (x, room) };
+    let large = is_large(canvas, scene) && at.height > 7 && space > 26 && number.len() == 1;
+    let (x, space) = if large { (x + 9, space - 9) } else { (x, space) };
     if large {
         large_node::name(
             canvas,
@@ -262,14 +266,14 @@ fn brick(
         );
     }
     let mut first = at.y + 1;
-    let mut heads = vec![tail(&brick.path, room.into())];
+    let mut heads = vec![tail(&brick.path, space.into())];
     heads.extend(hashes(scene, volume, i));
     heads.truncate(usize::from(at.bottom().saturating_sub(first + 2)));
     for (text, y) in heads.iter().zip(first..) {
-        canvas.fit(x, y, room, text, style);
+        canvas.fit(x, y, space, text, style);
     }
     first += u16::try_from(heads.len()).unwrap_or(0);
-    let below = Rect { x, y: first, width: room, height: at.bottom().saturating_sub(first) };
+    let below = Rect { x, y: first, width: space, height: at.bottom().saturating_sub(first) };
     contents(
         canvas,
         scene,
@@ -279,13 +283,13 @@ fn brick(
     );
 }
 
-/// Whether a file lies in the set of a brick.
+/// Returns whether a file is stored in the replica set of a brick.
 fn is_of_set(volume: &Volume, brick: usize, (_, cells): &File) -> bool {
     let set = cells.chunks(volume.replica.max(1)).nth(brick / volume.replica.max(1));
     set.is_some_and(|cells| cells.iter().any(|cell| *cell != Cell::Empty))
 }
 
-/// What a brick has of these files, a row each.
+/// Draws one row for each of these files that the brick has or should have.
 fn contents(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
@@ -293,7 +297,7 @@ fn contents(
     brick: usize,
     mut files: Vec<&File>,
 ) {
-    let (rows, room) = (usize::from(at.height), usize::from(at.width));
+    let (rows, space) = (usize::from(at.height), usize::from(at.width));
     let more = surplus(files.len(), rows);
     files.truncate(files.len() - more);
     files.sort_by(|a, b| a.0.cmp(&b.0));
@@ -301,10 +305,10 @@ fn contents(
         let more = scene.texts.with("more-names", &[("n", more.into())]);
         canvas.fit(at.x, at.bottom() - 1, at.width, &more, scene.of(Paint::Text));
     }
-    // With air between them; in a hall the bars are higher where there is room.
+    // Space the rows out if there are few, and make them taller in large mode.
     let step = match rows.saturating_sub(1) / files.len().max(1) {
         0 | 1 => 1,
-        4.. if is_far(canvas, scene) => 4,
+        4.. if is_large(canvas, scene) => 4,
         _ => 2,
     };
     let height = if step == 4 { 3 } else { 1 };
@@ -312,10 +316,10 @@ fn contents(
         files.into_iter().zip((at.y + u16::from(step > 1)..at.bottom()).step_by(step))
     {
         let (text, style) = (cells[brick].text(), cells[brick].style(canvas.theme));
-        // A name says more than a size.
-        let fits = columns(path) + columns(text) + 3 <= room;
+        // If space is short, drop the size before shortening the name.
+        let fits = columns(path) + columns(text) + 3 <= space;
         let word = if fits { text } else { text.split(' ').next().unwrap_or_default() };
-        let name = left(&format!(" {path}"), room.saturating_sub(columns(word) + 2));
+        let name = left(&format!(" {path}"), space.saturating_sub(columns(word) + 2));
         if cells[brick] != Cell::Empty {
             canvas.fill(Rect { y, height, ..at }, style);
             canvas.put(at.x, y + height / 2, &format!("{name} {word} "), style);
@@ -323,7 +327,7 @@ fn contents(
     }
 }
 
-/// Which hashes of names belong to a brick, where names are spread over several.
+/// Returns the hash range of a brick, if the volume is distributed.
 fn hashes(scene: &Scene<'_>, volume: &Volume, brick: usize) -> Option<String> {
     let files = scene
         .world
@@ -334,15 +338,15 @@ fn hashes(scene: &Scene<'_>, volume: &Volume, brick: usize) -> Option<String> {
     files.range.map(|(first, last)| format!("{first:08x}-{last:08x}"))
 }
 
-/// A replica set's colour.
+/// Returns the colour of a brick's replica set.
 fn colour(volume: &Volume, brick: usize) -> Term {
     (brick / volume.replica.max(1) + 1) as Term
 }
 
-/// A path, and what each brick has of it.
+/// A path and its cell for each brick.
 type File = (String, Vec<Cell>);
 
-/// The files: first those of which something is wrong with a copy, then those that were written last.
+/// Returns the files: first those with a bad copy, then the most recently written.
 fn files(scene: &Scene<'_>, volume: &Volume) -> Vec<File> {
     let mut files = scene.world.volume.copies(volume);
     let is_well = |copy: &Copy| matches!(copy, Copy::Good(_) | Copy::None);
@@ -358,7 +362,7 @@ fn files(scene: &Scene<'_>, volume: &Volume) -> Vec<File> {
     files.into_iter().map(file).collect()
 }
 
-/// What a brick has of a file.
+/// Returns the cell for one brick's copy of a file.
 fn cell(scene: &Scene<'_>, volume: &Volume, brick: usize, copy: Copy, file: &Copies<'_>) -> Cell {
     let colour = colour(volume, brick);
     let size = |bytes| if file.folder { String::new() } else { size(bytes) };
@@ -385,7 +389,7 @@ fn cell(scene: &Scene<'_>, volume: &Volume, brick: usize, copy: Copy, file: &Cop
     }
 }
 
-/// Of the set that has lost most, whether the bricks that run are enough, and how many they are.
+/// Returns whether the worst replica set has quorum, and how many of its bricks are running.
 fn weakest(scene: &Scene<'_>, volume: &Volume) -> (bool, usize) {
     let up = |set: &[Brick]| {
         (0..set.len()).filter(|i| scene.world.is_up(&set[*i].name())).collect::<Kids>()
@@ -396,7 +400,8 @@ fn weakest(scene: &Scene<'_>, volume: &Volume) -> (bool, usize) {
         .unwrap_or_default()
 }
 
-/// That too few bricks run of the volume on whose mount a line was typed, or that it names, if so.
+/// Returns an explanation if `event` is a command that ran in or names the mount point of a volume
+/// without quorum.
 pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
     let What::Typed { line, folder, .. } = &event.what else { return None };
     let (_, name) = scene
@@ -410,7 +415,7 @@ pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
     Some(head.clone() + &" ".repeat(gap(&head).into()) + &rest)
 }
 
-/// What goes on with a volume, and what its bricks missed.
+/// Returns the caption for a volume: its health, and any changes that its bricks missed.
 fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
     let (texts, files) = (&scene.texts, scene.world.volume.copies(volume));
     let hosts = |is: &dyn Fn(usize) -> bool| {
@@ -430,7 +435,7 @@ fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
     let split = files.iter().find(|file| file.copies.contains(&Copy::Split));
     let is_unknown = |copy: &Copy| matches!(copy, Copy::Unknown(_));
     let unknown = files.iter().find(|file| file.copies.iter().any(is_unknown));
-    let blanks: [(&str, FluentValue<'_>); 9] = [
+    let args: [(&str, FluentValue<'_>); 9] = [
         ("volume", volume.name.as_str().into()),
         ("bricks", down.into()),
         ("down", hosts(&is_down).into()),
@@ -441,7 +446,7 @@ fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
         ("path", split.or(unknown).map_or("", |file| file.path).trim_start_matches('/').into()),
         ("divided", hosts(&|i| split.is_some_and(|file| file.copies[i] == Copy::Split)).into()),
     ];
-    let say = |id: &str| texts.with(id, &blanks);
+    let say = |id: &str| texts.with(id, &args);
     let (head, rest) = match volume.status {
         Status::Created => ("volume-created", "volume-created-rest"),
         Status::Stopped => ("volume-stopped", "volume-stopped-rest"),
@@ -455,7 +460,7 @@ fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
         Status::Started if suffices => ("volume-down", "volume-goes-on"),
         Status::Started => ("volume-down", "volume-lacks"),
     };
-    // Each server moves what lies on its own bricks.
+    // Each server migrates the files on its own bricks, so add up their counts.
     let tasks =
         || scene.world.volume.tasks.get(&volume.name).into_iter().flat_map(|tasks| tasks.values());
     let (moved, seen) = (

@@ -1,4 +1,4 @@
-//! Columns of a terminal are not characters: 中 takes two.
+//! Measures and truncates text in terminal columns. A character such as 中 takes two.
 
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -14,17 +14,17 @@ pub fn plain(text: &str) -> String {
     text.chars().map(|c| if is_unsafe(c) { '\u{fffd}' } else { c }).collect()
 }
 
-/// How many columns a text takes.
+/// Returns the width of a text in columns.
 pub fn columns(text: &str) -> usize {
     text.width()
 }
 
-/// The columns of air behind a sentence: full-width punctuation brings its own.
+/// Returns the number of spaces to put after a sentence. Full-width punctuation includes its own.
 pub fn gap(sentence: &str) -> u16 {
     u16::from(!sentence.ends_with(['。', '：', '，', '？', '！']))
 }
 
-/// The longest beginning of `text` that takes at most `width` columns.
+/// Returns the longest prefix of `text` that fits in `width` columns.
 pub fn head(text: &str, width: usize) -> &str {
     let mut used = 0;
     for (at, c) in text.char_indices() {
@@ -36,7 +36,7 @@ pub fn head(text: &str, width: usize) -> &str {
     text
 }
 
-/// `text` in at most `width` columns; what does not fit is cut, and the cut marked with `~`.
+/// Truncates `text` to `width` columns, marking a cut with `~`.
 pub fn clip(text: &str, width: usize) -> String {
     if columns(text) <= width {
         return text.into();
@@ -44,7 +44,7 @@ pub fn clip(text: &str, width: usize) -> String {
     if width == 0 { String::new() } else { format!("{}~", head(text, width - 1)) }
 }
 
-/// The end of a path, which tells more than its beginning.
+/// Shortens a path to `width` columns, keeping its end, which is the more informative part.
 pub fn tail(path: &str, width: usize) -> String {
     let cut =
         path.match_indices('/').map(|(at, _)| at).find(|at| columns(&path[*at..]) + 2 <= width);
@@ -52,7 +52,7 @@ pub fn tail(path: &str, width: usize) -> String {
         .map_or_else(|| clip(path, width), |at| format!("⋅⋅{}", &path[at..]))
 }
 
-/// `text` in exactly `width` columns, at the left.
+/// Truncates or pads `text` to exactly `width` columns, aligned left.
 pub fn left(text: &str, width: usize) -> String {
     let text = clip(text, width);
     let pad = width - columns(&text);
@@ -63,7 +63,7 @@ pub fn left(text: &str, width: usize) -> String {
 mod tests {
     use super::{clip, columns, left};
 
-    /// A Chinese word is cut between its characters, never through one, and the columns still add up.
+    /// A wide character is never split, and padding makes up the exact width.
     #[test]
     fn chinese_text_is_cut_on_columns() {
         assert_eq!(clip("领导者", 6), "领导者");

@@ -1,5 +1,5 @@
-//! Breaks styled lines at a width. English breaks at blanks, Chinese between any two characters, but for those that
-//! must not begin a line (，。）) or end one (（《).
+//! Wraps styled lines. English breaks at spaces. Chinese breaks between any two characters, except
+//! before closing punctuation (，。）) or after opening punctuation (（《).
 
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -7,13 +7,13 @@ use unicode_width::UnicodeWidthChar;
 
 const NOT_FIRST: &str = "，。、；：？！）」』】》”’…,.;:?!)";
 const NOT_LAST: &str = "（「『【《“‘(";
-/// A blank at which no line is broken; it is drawn as any other.
+/// A non-breaking space. It is drawn as an ordinary space.
 pub const HOLDS: char = '\u{a0}';
 
-/// One character with its style and columns.
+/// A character with its style and width.
 type Glyph = (char, Style, usize);
 
-/// The line in pieces of at most `width` columns; the items of a list hang under their own text.
+/// Wraps a line to at most `width` columns. List items get a hanging indent.
 pub fn wrap(line: &Line<'_>, width: usize) -> Vec<Line<'static>> {
     let glyphs: Vec<Glyph> = line.spans.iter().flat_map(|span| glyphs(span, line.style)).collect();
     let indent = hang(&glyphs).min(width / 2);
@@ -37,13 +37,14 @@ fn glyphs<'a>(span: &'a Span<'_>, under: Style) -> impl Iterator<Item = Glyph> +
     span.content.chars().map(move |c| (c, style, c.width().unwrap_or(0)))
 }
 
-/// Whether there is no blank where a line ended with the one character and went on with the other: Chinese has none.
+/// Returns whether two lines that end and start with these characters are joined without a space,
+/// as in Chinese.
 pub fn joins(before: Option<char>, after: Option<char>) -> bool {
     let is_wide = |c: char| c.width() == Some(2);
     before.is_some_and(|c| is_wide(c) && (NOT_FIRST.contains(c) || after.is_some_and(is_wide)))
 }
 
-/// How many glyphs go on this line.
+/// Returns the number of glyphs that go on the next line.
 fn piece(glyphs: &[Glyph], width: usize) -> usize {
     let (mut used, mut best) = (0, 0);
     for (i, (_, _, columns)) in glyphs.iter().enumerate() {
@@ -66,7 +67,7 @@ fn may_break(before: char, after: char) -> bool {
     before == ' ' || wide(before) || wide(after)
 }
 
-/// The columns before the text of a list's item (`- `, `1. `) or of an indented line.
+/// Returns the hanging indent of a list item (`- `, `1. `) or an indented line.
 fn hang(glyphs: &[Glyph]) -> usize {
     let text: String = glyphs.iter().map(|g| g.0).take(8).collect();
     let blank = text.len() - text.trim_start().len();
@@ -107,15 +108,15 @@ mod tests {
         wrap(&Line::from(text.to_owned()), width).iter().map(ToString::to_string).collect()
     }
 
-    /// English breaks at blanks; a word that is too long is cut.
+    /// A word that is too long is split.
     #[test]
-    fn english_breaks_at_blanks() {
+    fn english_breaks_at_spaces() {
         assert_eq!(wrapped("one two three", 8), ["one two ", "three"]);
         assert_eq!(wrapped("abcdefghij", 4), ["abcd", "efgh", "ij"]);
         assert_eq!(wrapped("", 4), [""]);
     }
 
-    /// Chinese breaks anywhere, but no line begins with a comma.
+    /// No line may start with a comma.
     #[test]
     fn chinese_breaks_between_characters() {
         assert_eq!(wrapped("领导者发送心跳，任期不变", 14), ["领导者发送心", "跳，任期不变"]);
@@ -123,9 +124,8 @@ mod tests {
         assert_eq!(wrapped("course join 密钥 学号", 30), ["course join 密钥 学号"]);
     }
 
-    /// An item's second line stands under its first word.
     #[test]
-    fn items_hang() {
+    fn list_items_have_a_hanging_indent() {
         assert_eq!(wrapped("- one two three", 9), ["- one ", "  two ", "  three"]);
     }
 }

@@ -27,11 +27,11 @@ macro_rules! catalog {
     };
 }
 
-/// The languages there are: tag, own name, texts.
+/// The tag, native name and Fluent source of each language.
 const LANGUAGES: &[(&str, &str, &str)] =
     &[("en", "English", catalog!("en")), ("zh-CN", "简体中文", catalog!("zh-CN"))];
 
-/// Their texts, each read when it is first needed.
+/// The parsed messages of each language, loaded on first use.
 static BUNDLES: [LazyLock<FluentBundle<FluentResource>>; 2] =
     [LazyLock::new(|| bundle(0)), LazyLock::new(|| bundle(1))];
 
@@ -58,59 +58,62 @@ pub(crate) fn switch_to(texts: Texts) {
     SWITCHED.store(texts.0, Ordering::Relaxed);
 }
 
-/// The texts of one language, by its place among them.
+/// The messages of one language, identified by its index in the list of languages.
 #[derive(Clone, Copy, Default)]
 pub struct Texts(usize);
 
 impl Texts {
-    /// The texts of the language of a tag (`zh-CN`) or a POSIX locale (`zh_CN.UTF-8`); English if it is neither.
+    /// Returns the messages for a tag (`zh-CN`) or a POSIX locale (`zh_CN.UTF-8`). Unknown
+    /// languages map to English.
     pub fn new(tag: &str) -> Self {
         Self(LANGUAGES.iter().position(|(own, ..)| tag.starts_with(&own[..2])).unwrap_or(0))
     }
 
-    /// The language of the environment: in a lab's shell the screen's, else that of `LC_ALL`, `LC_MESSAGES` or `LANG`.
+    /// Returns the messages for the environment: `TERRARIUM_LANGUAGE` (which the screen sets in a
+    /// lab's shell), then `LC_ALL`, `LC_MESSAGES` and `LANG`.
     pub fn of_environment() -> Self {
         let set = |name| std::env::var(name).ok().filter(|v: &String| !v.is_empty());
         let names = ["TERRARIUM_LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG"];
         Self::new(&names.into_iter().find_map(set).unwrap_or_default())
     }
 
-    /// The next language.
+    /// Returns the next language, wrapping around.
     #[must_use]
     pub fn next(&self) -> Self {
         Self((self.0 + 1) % LANGUAGES.len())
     }
 
-    /// The tag: `en`, `zh-CN`.
+    /// Returns the language tag: `en` or `zh-CN`.
     pub fn tag(&self) -> &'static str {
         LANGUAGES[self.0].0
     }
 
-    /// The language of the course.
+    /// Returns the language as an enum.
     pub fn lang(&self) -> Lang {
         Lang::from_tag(self.tag())
     }
 
-    /// The language's name in itself.
+    /// Returns the native name of the language.
     pub fn name(&self) -> &'static str {
         LANGUAGES[self.0].1
     }
 
-    /// The text of this name.
+    /// Returns the message with this id.
     pub fn get(&self, id: &str) -> String {
         self.with(id, &[])
     }
 
-    /// The text of this name with its blanks filled in.
-    pub fn with(&self, id: &str, blanks: &[(&str, FluentValue<'_>)]) -> String {
-        let args: FluentArgs = blanks.iter().map(|(k, v)| (*k, v.clone())).collect();
+    /// Returns the message with this id, with its arguments filled in.
+    pub fn with(&self, id: &str, args: &[(&str, FluentValue<'_>)]) -> String {
+        let args: FluentArgs = args.iter().map(|(k, v)| (*k, v.clone())).collect();
         let mut missing = Vec::new();
         let text = self.format(id, &args, &mut missing);
         debug_assert!(missing.is_empty(), "{id}: {missing:?}");
         text.unwrap_or_else(|| id.into())
     }
 
-    /// How long a text is: a Chinese character counts as much as another language's word.
+    /// Returns the length of a text as a phrase ("12 words"). A Chinese character counts as one
+    /// word.
     pub fn length(&self, text: &str) -> String {
         let (mut n, mut in_word) = (0, false);
         for c in text.chars() {
@@ -121,7 +124,7 @@ impl Texts {
         self.with("length", &[("n", n.into())])
     }
 
-    /// Several names in one breath: `n1, n2 and n3`.
+    /// Joins names into a phrase: `n1, n2 and n3`.
     pub fn list(&self, names: &[&str]) -> String {
         match names {
             [first @ .., before, last] => {
@@ -146,7 +149,7 @@ impl Texts {
             LANGUAGES[0].2.lines().filter(|_| self.0 > 0).filter_map(|line| line.split_once(" = "));
         let mut all = all.filter(|(id, _)| id.starts_with("error-"));
         let found = all.find_map(|(id, english)| {
-            let parts = blanks(english, said)?
+            let parts = match_template(english, said)?
                 .into_iter()
                 .map(|(name, part)| (name, self.of_english(part).into()));
             Some(self.with(id, &parts.collect::<Vec<_>>()))
@@ -154,12 +157,12 @@ impl Texts {
         found.unwrap_or_else(|| said.into())
     }
 
-    /// The text of this name, if there is one in any language.
+    /// Returns the message with this id, or `None` if it does not exist.
     pub fn find(&self, id: &str) -> Option<String> {
         self.format(id, &FluentArgs::new(), &mut Vec::new())
     }
 
-    /// The text in this language, or else in English.
+    /// Formats a message in this language, falling back to English.
     fn format(
         &self,
         id: &str,
@@ -173,13 +176,13 @@ impl Texts {
     }
 }
 
-/// What stands in the blanks of a text, if these are its words.
-fn blanks<'a>(text: &'a str, said: &'a str) -> Option<Vec<(&'a str, &'a str)>> {
+/// Matches a rendered message against its template and returns the values of the arguments.
+fn match_template<'a>(text: &'a str, said: &'a str) -> Option<Vec<(&'a str, &'a str)>> {
     let Some((before, rest)) = text.split_once("{ $") else { return (text == said).then(Vec::new) };
     let ((name, rest), said) = (rest.split_once(" }")?, said.strip_prefix(before)?);
     let mut ends = said.char_indices().map(|(at, _)| at).chain([said.len()]);
     ends.find_map(|end| {
-        let mut all = blanks(rest, &said[end..])?;
+        let mut all = match_template(rest, &said[end..])?;
         all.push((name, &said[..end]));
         Some(all)
     })
@@ -194,7 +197,7 @@ fn bundle(index: usize) -> FluentBundle<FluentResource> {
     bundle
 }
 
-/// Bytes for a person, as `ls -h` and `df -h` count them: `12 KiB`.
+/// Formats a size in binary units, as `ls -h` does: `12 KiB`.
 pub fn size(bytes: u64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
     let (mut n, mut unit) = (bytes as f64, 0);
@@ -225,9 +228,10 @@ mod tests {
             .collect()
     }
 
-    /// Both files are whole: each parses, and neither has a text that the other lacks, but for that of arguments, whose English is in the code.
+    /// Only `help-*` messages may be missing in English, because their English text is in the
+    /// source.
     #[test]
-    fn the_languages_say_the_same_things() {
+    fn both_languages_parse_and_define_the_same_ids() {
         for (tag, _, source) in LANGUAGES {
             assert!(FluentResource::try_new((*source).into()).is_ok(), "{tag} does not parse");
         }
@@ -239,16 +243,15 @@ mod tests {
     /// What the world says in English is said in Chinese; and the words that are waited for are those in its source.
     #[test]
     #[allow(deprecated)]
-    fn the_world_is_translated() {
+    fn english_errors_can_still_be_translated_by_matching() {
         let said = "n2 is not running; start it with `lab start n2`";
         assert_eq!(Texts::new("zh-CN").of_english(said), "n2 未运行；可用 `lab start n2` 启动");
         assert_eq!(Texts::new("en").of_english(said), said);
         assert_eq!(Texts::new("zh-CN").of_english("never heard"), "never heard");
     }
 
-    /// An unknown locale speaks English; a Chinese one Chinese; a missing text shows its name.
     #[test]
-    fn a_locale_finds_its_language() {
+    fn unknown_locales_use_english_and_unknown_ids_show_themselves() {
         assert_eq!(Texts::new("zh_CN.UTF-8").tag(), "zh-CN");
         assert_eq!(Texts::new("C").tag(), "en");
         assert_eq!(Texts::new("en").next().tag(), "zh-CN");

@@ -1,4 +1,4 @@
-//! What comes into the screen, and what it wants done.
+//! The inputs of the screen ([`Action`]) and its outputs ([`Effect`]).
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use crossterm::event::KeyEvent;
 use crate::lab::{Lab, View};
 use crate::world::{Command, Event, What};
 
-/// Something that a person may do on the screen by a key. One verb, one short name.
+/// An operation that the user can trigger with a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[allow(missing_docs)]
 pub enum Verb {
@@ -51,12 +51,13 @@ pub enum Verb {
 }
 
 impl Verb {
-    /// Whether it is done to Raft nodes.
+    /// Returns whether the verb applies to Raft nodes.
     pub fn is_for_nodes(self) -> bool {
         matches!(self, Self::Node | Self::Kill | Self::Start | Self::Cut | Self::Heal)
     }
 
-    /// Its name: `shell-up`. Its text in the languages is `verb-` and this.
+    /// Returns the name in kebab case (`shell-up`). The id of its description is `verb-` plus the
+    /// name.
     pub fn name(self) -> String {
         let mut name = String::new();
         for c in format!("{self:?}").chars() {
@@ -73,97 +74,100 @@ impl Verb {
 #[derive(Debug, Clone)]
 pub struct Card {
     pub lab: Arc<Lab>,
-    /// How many steps are passed.
+    /// The number of passed steps.
     pub done: usize,
 }
 
-/// One thing that comes into the screen.
+/// An input to the screen.
 #[derive(Debug, Clone)]
 pub enum Action {
     /// A key was pressed.
     Key(KeyEvent),
     /// Text was pasted.
     Paste(String),
-    /// The terminal has this many columns and rows now.
+    /// The terminal was resized to these columns and rows.
     Resize(u16, u16),
-    /// It is this late: wall time in microseconds since the epoch.
+    /// The current wall time, in microseconds since the epoch.
     Time(u64),
-    /// The list of labs is this.
+    /// The list of labs was loaded or changed.
     Cards(Vec<Card>),
-    /// There will be no list of labs, and why.
+    /// Some or all labs could not be loaded, for this reason.
     NoCards(String),
-    /// The open lab is at this now.
+    /// The state of the open lab changed.
     Lesson(Arc<View>),
     /// The lab's world is open.
     Opened,
-    /// The lab's world could not be opened, or has ended; why. Empty: it was left.
+    /// The lab's world failed to open or has stopped, for this reason. An empty reason means that
+    /// the user left.
     Closed(String),
-    /// The world began anew: a whole picture took its place.
+    /// The world was replaced by a full snapshot.
     Snapshot,
-    /// An event that was folded into the world.
+    /// An event was applied to the world.
     Event(Arc<Event>),
-    /// What came of something that the screen had asked for, in words, or why it failed.
+    /// The result or the error of an earlier request, as text to display.
     Replied(Result<String, String>),
     /// Bytes from the shell's terminal.
     Shell(Vec<u8>),
     ShellEnded,
-    /// Something would be lost by leaving: ask first.
+    /// This program is still running in the shell: ask before leaving.
     Busy(String),
 }
 
-/// What the driver must do after an [`Action`], in order.
+/// An operation that the driver must perform, in order, after an [`Action`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum Effect {
-    /// Ask the world for this.
+    /// Send this command to the world.
     Send(Command),
-    /// Tell the world that this happened in the shell.
+    /// Report this shell event to the world.
     Report(What),
-    /// Open the lab with this id: its world, its guide.
+    /// Open the lab with this id, including its world.
     Open(String),
-    /// Leave the lab; unless `sure`, tell first (by [`Action::Busy`]) if something would be lost.
+    /// Leave the lab. Unless `sure` is set, send [`Action::Busy`] instead if a program is still
+    /// running.
     Leave {
-        /// The person has been asked.
+        /// Whether the user has confirmed.
         sure: bool,
     },
     /// End the program.
     Quit,
-    /// To the course, about the lab that is open.
+    /// Send this request to the session of the open lab.
     Lesson(Wish),
-    /// Have the person tell about this lab in own words.
+    /// Open an editor for the user's explanation of this lab.
     Tell(String),
-    /// Run this program with these words, in the folder that it was started in; the text of this name tells which file it wrote.
+    /// Run this executable in the background with these arguments, in the original working
+    /// directory. The message with this id reports the file that it wrote.
     Aside(&'static str, Vec<String>),
-    /// Language or theme was chosen: keep it for the next time.
+    /// Save the language and the theme.
     Keep,
-    /// These bytes were typed in the shell. Starts it if it does not run.
+    /// Write these bytes to the shell.
     Type(Vec<u8>),
-    /// The shell's terminal has this many columns and rows; starts it if it does not run.
+    /// Resize the shell's terminal to these columns and rows, starting the shell if necessary.
     Shell(u16, u16),
-    /// Give the terminal back and stop until the shell's `fg`.
+    /// Restore the terminal and stop until the parent shell runs `fg`.
     Suspend,
-    /// Draw the whole screen anew.
+    /// Redraw the whole screen.
     Redraw,
 }
 
-/// What a person wants of the course.
+/// A request from the user to the lab session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Wish {
     /// Check the step.
     Check,
-    /// Stop the check that runs.
+    /// Cancel the running check.
     Cancel,
     /// Show the next hint.
     Hint,
     /// Go to the next step.
     Next,
-    /// Go to the next step though this one is not passed.
+    /// Go to the next step without passing this one.
     Skip,
-    /// Undo the step: back to where it began.
+    /// Restart the step.
     Undo,
     /// Reset the lab.
     Reset,
-    /// Show how it is done; marks the step as not scored.
+    /// Show the solution, which marks the step as not scored.
     Solve,
-    /// Answer the question with this id with this choice.
+    /// Answer a question: its id, and the id of the choice.
     Answer(String, String),
 }

@@ -1,5 +1,5 @@
-//! A recording of the terminal as an asciicast (version 2), which asciinema and its player for web pages show. What is written to
-//! the terminal is an event a flush; a new step is a marker.
+//! Records the terminal as an asciicast (version 2), the format that asciinema plays. Each flush
+//! becomes an output event, and each new step becomes a marker.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -13,14 +13,14 @@ use serde_json::json;
 
 use crate::world::date::now;
 
-/// The terminal; with a recording, what it gets is written down as well.
+/// Standard output, optionally copied to a recording.
 #[derive(Clone, Default)]
 pub struct Out(Option<Rc<RefCell<Cast>>>);
 
 struct Cast {
     file: File,
     begun: Instant,
-    /// What was written since the last flush.
+    /// The output since the last flush.
     bytes: Vec<u8>,
     /// The last size and the last marker.
     last: BTreeMap<&'static str, String>,
@@ -42,7 +42,7 @@ impl Out {
         })))))
     }
 
-    /// Notes a size (`r`) or a marker (`m`), if it is another than before.
+    /// Records a size (`r`) or a marker (`m`) if it differs from the previous one.
     pub fn note(&self, kind: &'static str, text: impl FnOnce() -> String) -> io::Result<()> {
         let Some(cast) = &self.0 else { return Ok(()) };
         let (text, mut cast) = (text(), cast.borrow_mut());

@@ -1,63 +1,65 @@
-//! Hall mode: a lab shown to many at once. Its layout is in [`super::layout`], its rows in [`super::panes::guide`], its keys
-//! in [`super::update`]. Here is what it remembers between two keys, and how a line is typed before everybody's eyes.
+//! The state of presentation mode, and the animated typing of commands.
+//!
+//! The layout of this mode is in [`super::layout`], its text in [`super::panes::guide`], and its
+//! keys in [`super::update()`].
 
-/// How long a letter takes, and how long a line stands before Enter, in microseconds.
-const LETTER: u64 = 35_000;
-const STANDS: u64 = 700_000;
+/// The delay between letters, and the pause before Enter, in microseconds.
+const LETTER_DELAY: u64 = 35_000;
+const PAUSE_BEFORE_ENTER: u64 = 700_000;
 
-/// So soon after the last a press is a key that is held down, in microseconds.
+/// A key press within this many microseconds of the previous one counts as auto-repeat.
 pub const HELD: u64 = 200_000;
-/// How long the lesson may take to note what was typed, in microseconds.
+/// How long the lab session may take to evaluate a command, in microseconds.
 pub const NOTES: u64 = 500_000;
-/// Ctrl-E and Ctrl-U, which empty a shell's line.
+/// Ctrl-E and Ctrl-U, which clear the shell's input line.
 pub const CLEAR: &str = "\x05\x15";
 
-/// How far the presenter is.
+/// The state of presentation mode.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Hall {
-    /// The number of the question that is asked; beyond all of them once all were.
+    /// The index of the current question. It is past the end once all have been asked.
     pub asks: usize,
-    /// The question whose outcome is told, until the presenter goes on.
+    /// The id of the question whose answer is displayed until the presenter continues.
     pub told: Option<String>,
-    /// The presenter has come to the end of the lab.
+    /// Whether the presenter has reached the end of the lab.
     pub over: bool,
-    /// When it was pressed last, wall time in microseconds.
+    /// The wall time of the last PgDn, in microseconds.
     pub pressed: u64,
-    /// One can read why the step is not done; until something is typed.
+    /// Whether the reason for a failed check is displayed. The next command clears it.
     pub missed: bool,
-    /// The step was begun anew for that; the second time it is left.
+    /// Whether the step has already been restarted once. After a second failure it is skipped.
     pub again: bool,
-    /// The screen is dark, so that all look at who speaks.
+    /// Whether the screen is blanked, to direct attention to the speaker.
     pub dark: bool,
-    /// When the last line was entered or ended, wall time in microseconds.
+    /// The wall time at which the last command was entered or finished, in microseconds.
     pub ended: u64,
 }
 
-/// A line on its way into the shell.
+/// A command that is being typed into the shell letter by letter.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Typing {
     rest: String,
-    /// When the next letter comes, wall time in microseconds.
+    /// The wall time at which the next letter is due, in microseconds.
     pub next: u64,
 }
 
 impl Typing {
-    /// This line, letter by letter, from this moment on.
+    /// Starts typing `line` at wall time `from`.
     pub fn new(line: String, from: u64) -> Self {
         Self { rest: line, next: from }
     }
 
-    /// The letter that is due; behind the last one comes Enter.
+    /// Returns the next letter if it is due. Enter follows the last letter.
     pub fn letter(&mut self, now: u64) -> Option<char> {
         if now < self.next {
             return None;
         }
         let letter = if self.rest.is_empty() { '\r' } else { self.rest.remove(0) };
-        self.next = now + if self.rest.is_empty() { STANDS } else { LETTER };
+        self.next = now + if self.rest.is_empty() { PAUSE_BEFORE_ENTER } else { LETTER_DELAY };
         Some(letter)
     }
 
-    /// All that is left, for who cannot wait.
+    /// Returns the remaining text and Enter, to finish at once.
     pub fn rest(self) -> String {
         self.rest + "\r"
     }

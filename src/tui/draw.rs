@@ -9,12 +9,12 @@ use super::scene::Scene;
 use super::theme::Paint;
 use crate::diagram::canvas::fill;
 
-/// Gives an area its ground, with nothing on it.
+/// Clears an area to a background colour.
 pub fn ground(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer, paint: Paint) {
     fill(buffer, area, scene.on(Paint::Text, paint));
 }
 
-/// Writes `text` from column `x` of row `y`, not beyond `area`. Gives the column behind it.
+/// Writes `text` at (`x`, `y`), clipped to `area`. Returns the column after it.
 pub fn put(buffer: &mut Buffer, area: Rect, x: u16, y: u16, text: &str, style: Style) -> u16 {
     if area.contains((x, y).into()) && buffer.area.contains((x, y).into()) {
         return buffer.set_stringn(x, y, text, usize::from(area.right() - x), style).0;
@@ -29,8 +29,8 @@ pub fn put_line(buffer: &mut Buffer, area: Rect, y: u16, line: &Line<'_>) {
     }
 }
 
-/// Writes lines, one below the other. What goes on within a word of a command stands at the screen's edge: so it runs as well if
-/// the margin is copied with it.
+/// Writes lines from the top of `area`. A row that continues a word of a command starts at the left
+/// edge of the screen, so that the command still runs if the margin is copied with it.
 pub fn put_lines(buffer: &mut Buffer, area: Rect, lines: &[Line<'_>]) {
     let mut place = area;
     for (line, y) in lines.iter().zip(area.top()..) {
@@ -44,14 +44,16 @@ pub fn put_lines(buffer: &mut Buffer, area: Rect, lines: &[Line<'_>]) {
     }
 }
 
-/// A place without its margin: two columns at the left, one at the right, and a row above where there are many.
+/// Returns the inside of a pane. The margin is two columns on the left, one on the right, and one
+/// row at the top of a tall pane.
 pub fn margin(area: Rect) -> Rect {
     let top = u16::from(area.height > 12);
     let inside = Rect { x: area.x + 2, y: area.y + top, ..area };
     Rect { width: area.width.saturating_sub(3), height: area.height.saturating_sub(top), ..inside }
 }
 
-/// Lines from where they are scrolled to; where some are left, the last row says so, and which key shows them.
+/// Writes lines starting at `scroll`. If some do not fit, the last row gives their number and the
+/// key that shows them.
 pub fn scrolled(
     scene: &Scene<'_>,
     lines: &[Line<'_>],

@@ -1,4 +1,5 @@
-//! The screen's line to the outermost process, which opens the worlds: the screen itself knows nothing of namespaces.
+//! The screen's connection to the supervisor, which opens worlds. The screen itself knows nothing
+//! about namespaces.
 
 use std::ffi::OsString;
 use std::os::fd::{FromRawFd, OwnedFd, RawFd};
@@ -11,36 +12,36 @@ use serde::{Deserialize, Serialize};
 use crate::i18n::Message;
 use crate::world::wire::{read_frame, write_frame};
 
-/// What the screen asks for.
+/// A request from the screen to the supervisor.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
-    /// Open the lab's world, or find it running.
+    /// Open the lab's world, unless it is already open.
     Open(String),
-    /// Close the lab's world and put it back to its beginning.
+    /// Close the lab's world and delete its saved state.
     Reset(String),
 }
 
-/// A lab's world as the screen reaches it.
+/// The information that the screen needs to use an open world.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Entrance {
     /// The keeper's socket.
     pub socket: PathBuf,
-    /// The words that lead into the world, program first: a command behind them runs inside.
+    /// The command prefix that runs a command inside the world.
     pub inside: Vec<OsString>,
-    /// The same for the lines of a lab file: they run in a world, or not at all.
+    /// The prefix for commands from a lab file. It refuses to run them if there is no sandbox.
     pub lines: Vec<OsString>,
 }
 
-/// The lab's world, or why there is none, in one line.
+/// The opened world, or an error message.
 pub type Reply = Result<Entrance, String>;
 
-/// The line. Each question may take a second.
+/// The connection to the supervisor. A request can block for a second or more.
 pub struct Host(Mutex<UnixStream>);
 
 impl Host {
-    /// The host behind the inherited descriptor `fd`.
+    /// Takes ownership of the inherited socket `fd`.
     pub fn inherited(fd: RawFd) -> Self {
-        // SAFETY: the outermost process made this descriptor for the screen alone.
+        // SAFETY: the supervisor created this descriptor for the screen alone.
         let owned = unsafe { OwnedFd::from_raw_fd(fd) };
         let _ = nix::fcntl::fcntl(
             &owned,
@@ -49,7 +50,7 @@ impl Host {
         Self(Mutex::new(owned.into()))
     }
 
-    /// Asks, and waits for the answer.
+    /// Sends a request and waits for the reply.
     pub fn ask(&self, request: &Request) -> Reply {
         let mut line = self.0.lock();
         let asked = write_frame(&mut *line, request).and_then(|()| read_frame(&mut *line));

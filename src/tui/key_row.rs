@@ -1,4 +1,4 @@
-//! The last row: what the keys do now.
+//! The bottom row, which lists the keys that are currently available.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -16,10 +16,10 @@ use super::theme::Paint;
 use super::width::{clip, columns};
 use super::wrap::wrap;
 
-/// Columns of the other keys beside the presenter's.
+/// The columns reserved for other keys beside the presenter's key.
 const BESIDE: usize = 45;
 
-/// Draws it; after Esc it is lit.
+/// Draws the row. It is highlighted after Esc.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let ui = scene.ui;
     let (key, text) = if ui.lent {
@@ -32,19 +32,19 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         (scene.of(Paint::Bright), scene.of(Paint::Dim))
     };
     let mut x = area.x + 1;
-    let told = match (&ui.again, &ui.notice) {
+    let message = match (&ui.again, &ui.notice) {
         (Some((_, text, _)), _) => {
             let (esc, shell) = back(scene);
-            let blanks = [("key", "Enter".into()), ("what", text.as_str().into())];
-            Some((format!("{}   {esc} {shell}", ui.texts.with("again", &blanks)), key))
+            let args = [("key", "Enter".into()), ("what", text.as_str().into())];
+            Some((format!("{}   {esc} {shell}", ui.texts.with("again", &args)), key))
         }
         (None, Some(notice)) => {
             Some((notice.text.clone(), if ui.lent { key } else { scene.of(notice.paint) }))
         }
         (None, None) => None,
     };
-    if let Some((text, style)) = told {
-        // What has no room in it goes on above it, and is whole.
+    if let Some((text, style)) = message {
+        // A long notice grows upwards instead of being cut off.
         let lines = wrap(&Line::from(text), usize::from(area.width) - 2);
         for (line, up) in lines.iter().zip((0..lines.len()).rev()) {
             let row = Rect { y: area.y.saturating_sub(u16::try_from(up).unwrap_or(0)), ..area };
@@ -63,7 +63,8 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// What leads back to the shell: Esc, and before it one that may belong to the next key.
+/// Returns the key that leads back to the shell. The first Esc may be the prefix of another key, so
+/// two may be needed.
 fn back(scene: &Scene<'_>) -> (String, String) {
     (
         if scene.ui.escaped || scene.ui.again.is_some() { "Esc" } else { "Esc Esc" }.to_owned(),
@@ -71,7 +72,8 @@ fn back(scene: &Scene<'_>) -> (String, String) {
     )
 }
 
-/// The keys that matter now, with their short texts. What is most needed comes first, for what finds no room is left out.
+/// Returns the available keys with their short descriptions. The most important come first, because
+/// keys that do not fit are omitted.
 fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
     let ui = scene.ui;
     let short = |place: Where, verb: Verb| {
@@ -111,9 +113,9 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
                 return Vec::new();
             }
             if ui.moment.is_some() {
-                return in_time(scene, esc("short-shell"));
+                return history_keys(scene, esc("short-shell"));
             }
-            // Who has chosen a node wants its keys; a hall is given no hints.
+            // With a node selected, make space for its keys. Presentation mode has no hints.
             let step: &[Verb] = match ui.passed() {
                 _ if ui.node.is_some() => &[],
                 _ if ui.playground.is_some() => &[Verb::Freeze, Verb::Reset],
@@ -143,7 +145,7 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
             keys.extend(menu(&others.into_iter().filter(is_listed).collect::<Vec<_>>()));
             keys
         }
-        Place::Lab(_) if ui.replay => in_time(scene, menu(&[Verb::Back])),
+        Place::Lab(_) if ui.replay => history_keys(scene, menu(&[Verb::Back])),
         Place::Lab(_) if ui.shell.is_whole_screen() && ui.page.is_none() => {
             vec![("Ctrl-]".into(), scene.tr("short-lend")), (String::new(), scene.tr("short-own"))]
         }
@@ -152,10 +154,13 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
                 Some(Next::End) => ("Esc q", scene.tr("short-back")),
                 next => (
                     "PgDn",
-                    clip(&presents(scene, next), usize::from(ui.size.0).saturating_sub(BESIDE)),
+                    clip(
+                        &describe_next(scene, next),
+                        usize::from(ui.size.0).saturating_sub(BESIDE),
+                    ),
                 ),
             };
-            // Once is enough.
+            // Suggest a larger font only until the presenter first advances.
             let is_new = ui.hall.as_ref().is_some_and(|hall| hall.pressed == 0);
             let larger = (ui.size.1 > 32 && is_new).then(|| ("Ctrl +", scene.tr("short-larger")));
             let keys = [next, ("Esc", scene.tr("short-keys")), ("PgUp", scene.tr("verb-time"))];
@@ -180,7 +185,7 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
             let tab =
                 tab.map(|verb| ("Tab".to_owned(), scene.tr(&format!("short-{}", verb.name()))));
             let mut keys: Vec<_> = tab.into_iter().collect();
-            // After Esc a digit chooses a node, where there is one.
+            // After Esc a digit selects a node, so it answers only if there are no nodes.
             let esc =
                 if here { Some("") } else { scene.world.raft.nodes.is_empty().then_some("Esc ") };
             let digits = |question| {
@@ -196,7 +201,7 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
                     scene.tr("short-decisive"),
                 ));
             }
-            // A small shell shows the end of what was printed.
+            // Offer to zoom if the output of the last command has scrolled out of a small shell.
             if ui.whole != Whole::None || ui.is_narrow() && ui.shell.gone() > 0 {
                 keys.push(("Esc z".to_owned(), short(Where::Menu, Verb::Zoom).1));
             }
@@ -210,8 +215,8 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
     }
 }
 
-/// What the presenter's key does, in words.
-fn presents(scene: &Scene<'_>, next: Option<Next>) -> String {
+/// Describes what the presenter's key will do.
+fn describe_next(scene: &Scene<'_>, next: Option<Next>) -> String {
     let id = match next {
         Some(Next::Line(line)) => return line,
         Some(Next::Wait(why)) => why,
@@ -238,8 +243,8 @@ fn presents(scene: &Scene<'_>, next: Option<Next>) -> String {
     scene.tr(id)
 }
 
-/// The keys with which one looks at the past, behind `those` that lead out of it.
-fn in_time(scene: &Scene<'_>, those: Vec<(String, String)>) -> Vec<(String, String)> {
+/// Returns `those` keys, followed by the keys that navigate the history.
+fn history_keys(scene: &Scene<'_>, those: Vec<(String, String)>) -> Vec<(String, String)> {
     let [turn, why, share] =
         [Verb::Decisive, Verb::Why, Verb::Share].map(|verb| key_of(Where::Menu, verb));
     let keys = [

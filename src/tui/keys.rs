@@ -1,26 +1,26 @@
-//! The keys: one table, and the help is that table.
+//! The table of all keys. The help is generated from it.
 //!
-//! In a lab the keyboard is the shell's. A handful of keys mean something while one types ([`Where::Typing`]), most of them at
-//! an empty prompt alone; all others do only after Esc has lent the keyboard to the screen, for one action
-//! ([`Where::Menu`]). The list of labs has no shell, so letters work there as they are ([`Where::List`]).
+//! In a lab, typing goes to the shell. A few keys are intercepted ([`Where::Typing`]), most of them
+//! only at an empty prompt. All other keys need the prefix Esc, which applies to one action
+//! ([`Where::Menu`]). The list of labs has no shell, so it needs no prefix ([`Where::List`]).
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
 use super::action::Verb;
 
-/// Where a key holds.
+/// The context in which a key applies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Where {
     /// In the list of labs.
     List,
-    /// In a lab, while one types.
+    /// In a lab, without the prefix.
     Typing,
     /// In a lab, after Esc.
     Menu,
 }
 
 impl Where {
-    /// Its name; its text in the languages is `where-` and this.
+    /// Returns the name in lower case. The id of its description is `where-` plus the name.
     pub fn name(self) -> String {
         format!("{self:?}").to_lowercase()
     }
@@ -29,11 +29,11 @@ impl Where {
 /// One row of the table.
 #[derive(Debug, Clone, Copy)]
 pub struct Row {
-    /// Where it holds.
+    /// The context in which the keys apply.
     pub place: Where,
-    /// The keys, each of which does it: `k`, `up`, `ctrl-l`.
+    /// The alternative keys: `k`, `up`, `ctrl-l`.
     pub keys: &'static [&'static str],
-    /// What it does.
+    /// The operation that they trigger.
     pub verb: Verb,
 }
 
@@ -93,13 +93,13 @@ pub const TABLE: &[Row] = &[
     row(List, &["q", "ctrl-c"], Verb::Back),
 ];
 
-/// What a key does in a place.
+/// Returns the verb for a key in a context.
 pub fn find(place: Where, key: KeyEvent) -> Option<Verb> {
     let name = name(key);
     TABLE.iter().find(|r| r.place == place && r.keys.contains(&name.as_str())).map(|r| r.verb)
 }
 
-/// A key's name in the table.
+/// Returns the name of a key as the table spells it.
 fn name(key: KeyEvent) -> String {
     let name = match key.code {
         // Terminals without the keyboard protocol report Ctrl-] as Ctrl-5.
@@ -117,7 +117,7 @@ fn name(key: KeyEvent) -> String {
     }
 }
 
-/// The keys of a row as they are shown: `Ctrl-L`, `Tab`, `1-9`.
+/// Returns the keys of a row for display: `Ctrl-L`, `Tab`, `1-9`.
 pub fn shown(row: &Row) -> String {
     if row.keys == DIGITS {
         return "1-9".into();
@@ -141,7 +141,7 @@ fn spelled(key: &str) -> String {
     }
 }
 
-/// The first key that does this in a place, as it is shown.
+/// Returns the first key for a verb in a context, for display.
 pub fn key_of(place: Where, verb: Verb) -> String {
     let row = TABLE.iter().find(|r| (r.place, r.verb) == (place, verb));
     row.map_or_else(String::new, |r| {
@@ -157,9 +157,8 @@ mod tests {
     use crate::i18n::Texts;
     use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-    /// In one place a key means one thing, and every row is told in both languages.
     #[test]
-    fn the_table_is_sound() {
+    fn keys_are_unique_and_described_in_both_languages() {
         let mut seen = HashSet::new();
         for row in TABLE {
             for key in row.keys {
@@ -180,9 +179,8 @@ mod tests {
         }
     }
 
-    /// A key is found by what the terminal tells of it, and shown as it stands on the keyboard.
     #[test]
-    fn keys_find_their_row() {
+    fn key_events_map_to_verbs_and_verbs_to_key_names() {
         let key = |code, modifiers| KeyEvent::new(code, modifiers);
         assert_eq!(find(Typing, key(KeyCode::Char('5'), KeyModifiers::CONTROL)), Some(Verb::Lend));
         assert_eq!(find(Typing, key(KeyCode::PageUp, KeyModifiers::SHIFT)), Some(Verb::ShellUp));

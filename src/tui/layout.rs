@@ -1,15 +1,20 @@
-//! Where everything stands: a function of the terminal's size and of what the world has to show.
+//! The position of each pane, computed from the terminal's size and the contents of the world.
 //!
-//! Words at the left, the world at the right, the shell below, and between what can go back in time and what cannot the
-//! timeline. The shell has 80 columns or more. Below 120 columns the guide is what to do now, in two rows or as many as a
-//! question takes; from 150×42 a second pane stands beside the picture, if a third is left for the corner.
+//! The guide is on the left, the diagram on the right and the shell below. The timeline separates
+//! the panes that can be rewound from the shell, which cannot. The shell has at least 80 columns if
+//! the terminal does. Below 120 columns the guide shows only the next action, in two rows or as
+//! many as a question needs. From 150×42, a second pane appears beside the diagram if a third is
+//! available for the corner.
 //!
 //! | terminal | above the timeline | timeline | below |
 //! |---|---|---|---|
-//! | 80×24 | guide, 2 rows; picture 80×11 | 1 | shell 80×8 |
-//! | 120×40 | guide 46×23; picture 73×23 | 1 | shell 80×14, a pane 39×14 |
-//! | 160×45 | guide 46×27; picture 69×27; a pane 43×27 | 2 | shell 100×14, a pane 59×14 |
-//! | hall | picture, with its sentence and the question on top | 1 | shell, 4 rows; 8 where there are no nodes |
+//! | 80×24 | guide, 2 rows; diagram 80×11 | 1 | shell 80×8 |
+//! | 120×40 | guide 46×23; diagram 73×23 | 1 | shell 80×14; pane 39×14 |
+//! | 160×45 | guide 46×27; diagram 69×27; pane 43×27 | 2 | shell 100×14; pane 59×14 |
+//! | presentation | diagram, with caption and question | 1 | shell, 4 rows (8 without nodes) |
+//!
+//! A long guide beside a storage diagram is wider than this. From 150×42 the playground shows all
+//! of its diagrams instead of a guide.
 
 use ratatui::layout::Rect;
 
@@ -20,9 +25,9 @@ use super::panes::guide;
 use super::scene::Scene;
 use super::screen_state::{PaneId, Place, Ui, WIDE, Whole};
 
-/// The smallest terminal that is drawn on.
+/// The smallest supported terminal.
 pub const SMALLEST: (u16, u16) = (60, 20);
-/// Columns of the guide, and of the pane beside the picture.
+/// The normal width of the guide, and the width of the pane beside the diagram.
 const GUIDE: u16 = 46;
 const BESIDE: u16 = 43;
 /// The width beyond which the guide's lines are too long to read comfortably.
@@ -32,17 +37,17 @@ const STORAGE: u16 = 52;
 /// The minimum width at which every partition of five nodes fits.
 const CLUSTER: u16 = 73;
 
-/// Where everything stands. What has no place has no rows.
+/// The area of each part of the screen. A hidden part has an empty area.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Layout {
-    /// The first row.
+    /// The top row.
     pub title: Rect,
-    /// The last row.
+    /// The bottom row.
     pub keys: Rect,
-    /// Everything between.
+    /// The rows between those two.
     pub body: Rect,
     pub guide: Rect,
-    /// The panes, the picture first.
+    /// The panes, starting with the main diagram.
     pub panes: Vec<(PaneId, Rect)>,
     /// The timeline.
     pub eras: Rect,
@@ -50,7 +55,7 @@ pub struct Layout {
 }
 
 impl Layout {
-    /// The cells between two places side by side.
+    /// Returns the cells of the vertical gaps between panes.
     pub fn gaps(&self) -> impl Iterator<Item = (u16, u16)> {
         let places = self.panes.iter().map(|pane| pane.1).chain([self.shell]);
         places
@@ -59,7 +64,7 @@ impl Layout {
     }
 }
 
-/// Whether the terminal is too small.
+/// Returns whether the terminal is too small to draw on.
 pub fn too_small((width, height): (u16, u16)) -> bool {
     width < SMALLEST.0 || height < SMALLEST.1
 }
@@ -69,7 +74,7 @@ fn is_large((width, height): (u16, u16)) -> bool {
 }
 
 impl Ui {
-    /// Where everything stands now.
+    /// Returns the current layout.
     pub fn layout(&self, world: &World) -> Layout {
         let (width, height) = self.size;
         if too_small(self.size) {
@@ -96,7 +101,7 @@ impl Ui {
     }
 }
 
-/// One below the other. A guide of more than two rows takes them from the shell.
+/// Stacks the panes vertically. A guide of more than two rows takes the extra rows from the shell.
 fn narrow(ui: &Ui, world: &World, all: Layout, pane: PaneId) -> Layout {
     let free = all.body.height - 3;
     let picture = (free - 8).min(18);
@@ -109,7 +114,7 @@ fn narrow(ui: &Ui, world: &World, all: Layout, pane: PaneId) -> Layout {
     Layout { guide, panes: vec![(pane, picture)], eras, shell, ..all }
 }
 
-/// Nothing but what can be read from the last row.
+/// Lays out presentation mode, which shows only what the back of a lecture hall can read.
 fn hall((width, height): (u16, u16), pane: PaneId, shell: u16) -> Layout {
     let (body, keys) = split(Rect { x: 0, y: 0, width, height }, height - 1);
     let (picture, rest) = split(body, body.height - 1 - shell);
@@ -147,7 +152,7 @@ fn wide(ui: &Ui, world: &World, all: Layout, panes: &[PaneId]) -> Layout {
     let large = is_large(ui.size) && panes.len() > 2 && guide.width == GUIDE;
     let (picture, second) =
         if large { beside(picture, picture.width - BESIDE - 1) } else { (picture, corner) };
-    // Where there is no guide, its place is a pane's.
+    // A replay has no guide, so another pane takes its place.
     let areas = [Some(picture), large.then_some(second), Some(corner), ui.replay.then_some(guide)];
     Layout {
         guide,
@@ -176,7 +181,7 @@ fn split(area: Rect, height: u16) -> (Rect, Rect) {
     (Rect { height, ..area }, Rect { y: area.y + height, height: area.height - height, ..area })
 }
 
-/// Two areas with a column between them.
+/// Splits an area into two, with a gap of one column.
 fn beside(area: Rect, width: u16) -> (Rect, Rect) {
     (Rect { width, ..area }, Rect { x: area.x + width + 1, width: area.width - width - 1, ..area })
 }

@@ -1,23 +1,23 @@
-//! # The screen: a function of the world
+//! # The screen
 //!
-//! [`view`] draws one frame from the [`World`](crate::world::World) and the [`Ui`] (what this person looks at: language,
-//! chosen node, what lies over the picture); [`update`] changes the `Ui` for one [`Action`] and says which [`Effect`]s the
-//! driver must carry out, most of them a [`Command`](crate::world::Command) to the world. Neither does I/O or reads a clock, so
-//! every frame and every key can be tested without a terminal. [`run`] is the driver around them: terminal, keyboard, signals,
-//! keeper's client, the lab's session, the shell's PTY.
+//! [`view()`] draws one frame from the [`World`](crate::world::World) and the [`Ui`], which holds
+//! the state of the screen itself: language, selected node, open page. [`update()`] applies one
+//! [`Action`] to the `Ui` and returns the [`Effect`]s to perform. Neither function does I/O or
+//! reads a clock, so every frame and key can be tested without a terminal. [`run()`] is the driver:
+//! it owns the terminal, the signals, the connection to the keeper, the lab session and the shell's
+//! PTY.
 //!
-//! * The keyboard is the shell's, always. [`keys`]: every key that means something else is one row of one table.
-//! * [`layout`]: where everything stands. [`panes`]: one file a pane, all in one table. [`scene`]: what they are drawn from.
-//! * [`shell`]: the lab's bash, and what its prompt tells.
-//! * [`picture`]: the picture of Raft, its logs and its eras. [`recent_traffic`] keeps what a picture of *now* cannot tell: the messages that were
-//!   on their way a moment ago.
-//! * [`history`]: any moment can be looked at again. [`demo`]: a lab shown to many at once; [`presenter`]: the one key that it
-//!   takes; [`notes`]: what its lecturer reads.
-//! * [`text`] and [`theme`]: words and colours.
-//! * [`asciicast`]: the terminal, and its recording. [`shared_moment`]: what somebody else shared.
-//! * [`host`]: what the screen wants from whoever opens worlds.
+//! * [`keys`] is the table of keys. Any other key goes to the [`shell`].
+//! * [`layout`] positions the [`panes`], which are drawn from a [`scene`].
+//! * [`picture`] connects the screen to the diagrams in `src/diagram`.
+//! * [`demo`] holds the state of presentation mode, [`presenter`] decides what its key does, and
+//!   [`notes`] shows the speaker's notes.
+//! * [`Playground`] is a world without steps.
+//! * [`shared_moment`] replays a saved moment.
+//! * [`host`] asks the supervisor to open worlds.
 //!
-//! Left out: images.
+//! [`history`], [`recent_traffic`], [`text`], [`theme`], [`width`] and [`wrap`] are re-exported
+//! from lower modules. The screen draws only text cells, never images.
 
 pub mod action;
 mod asciicast;

@@ -1,5 +1,5 @@
-//! The lecturer's notes to a lab that a hall sees: what to say, what the next keys type, and what the questions come to. They are
-//! read in another terminal, and follow the lab by what it keeps of its progress.
+//! The speaker's notes for a demo: what to say, which commands come next, and the answers to the
+//! questions. They run in another terminal and follow the demo by polling its progress file.
 
 use std::convert::Infallible;
 use std::io::{self, stdout};
@@ -18,10 +18,11 @@ use crate::lab::session::Phase;
 use crate::lab::{Lab, Progress, View, vars};
 use crate::settings::Settings;
 
-/// How often the progress is looked at.
-const LOOK: Duration = Duration::from_millis(300);
+/// How often the progress file is read.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
-/// Shows the notes to the lab that `runs` as a demo, which keeps all it knows in `folder`, until Ctrl-C; while none does, how it is started.
+/// Shows the notes until Ctrl-C. `runs` returns the lab being presented, and `folder` is the demo's
+/// state folder. While no demo is running, explains how to start one.
 pub fn run<'a>(runs: impl Fn() -> Option<&'a Arc<Lab>>, folder: &Path) -> io::Result<Infallible> {
     let (mut terminal, mut seen) = (Terminal::new(CrosstermBackend::new(stdout()))?, None);
     terminal.clear()?;
@@ -30,7 +31,7 @@ pub fn run<'a>(runs: impl Fn() -> Option<&'a Arc<Lab>>, folder: &Path) -> io::Re
             terminal.size()?,
             runs().map(|lab| (lab, Progress::open(&folder.join("progress"), &lab.id))),
         );
-        // The hall's keys turn the notes' language and colours as well.
+        // Follow the demo's language and theme.
         let settings = if runs.is_some() { Settings::of(folder) } else { Settings::load() };
         let progress =
             runs.as_ref().map(|(lab, progress)| (lab.id.clone(), progress.record.clone()));
@@ -45,16 +46,17 @@ pub fn run<'a>(runs: impl Fn() -> Option<&'a Arc<Lab>>, folder: &Path) -> io::Re
                     None => markdown(&texts.get("notes-starts"), &theme, size.width.into()),
                 };
                 frame.render_widget(Text::from(lines), frame.area());
-                // Ctrl-C leaves the terminal as it is: with a cursor, below the text.
+                // Ctrl-C does not restore the terminal, so keep the cursor visible and below the
+                // text.
                 frame.set_cursor_position((0, size.height.saturating_sub(1)));
             })?;
             seen = Some(now);
         }
-        std::thread::sleep(LOOK);
+        std::thread::sleep(POLL_INTERVAL);
     }
 }
 
-/// The lab as its progress tells of it.
+/// Builds a view of the lab from its saved progress.
 pub fn view(lab: &Arc<Lab>, progress: &Progress) -> View {
     let at = lab
         .steps
@@ -67,13 +69,14 @@ pub fn view(lab: &Arc<Lab>, progress: &Progress) -> View {
     View { phase: if begun { Phase::Acting } else { Phase::Preparing }, ..view }
 }
 
-/// The notes: the goal and what is left to type, and in the end what it meant.
+/// Returns the notes: the goal and the remaining commands, or the debrief once the step is done.
 pub fn lines(view: &View, texts: &Texts, theme: &Theme, width: usize) -> Vec<Line<'static>> {
     let (lang, steps) = (texts.lang(), view.lab.steps.len());
     let head = |text: String| Line::from(Span::styled(text, theme.of(Paint::Bright)));
     let mut lines =
         vec![head(format!("{}/{steps}  {}", view.at + 1, view.title(lang))), Line::default()];
-    // What lies before a command that is done is not typed any more, and what the picture says never.
+    // The presenter skips commands before the last completed one, and `lab status`, which repeats
+    // the diagram.
     let mut left = view.commands(lang);
     left.drain(..left.iter().rposition(|command| command.done).map_or(0, |last| last + 1));
     left.retain(|command| command.line != "lab status");

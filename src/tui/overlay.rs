@@ -1,5 +1,6 @@
-//! What lies over the picture until Esc: the signs, every key, the whole guide, a chain of causes. The shell stays where it is, so one
-//! reads what to type while one types it; only the help takes the whole screen.
+//! Pages that cover the diagram until Esc: the legend, the keys, the full guide and the "why" page.
+//! The shell stays visible so that the user can type while reading. Only the help covers the whole
+//! screen.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -21,7 +22,7 @@ use super::theme::Paint;
 use super::width::{columns, left};
 use super::wrap::wrap;
 
-/// Draws it.
+/// Draws the open page, if any.
 pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
     let Some(area) = area(scene, layout) else { return };
     if scene.ui.page == Some(Page::Signs) {
@@ -35,7 +36,7 @@ pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
     scrolled(scene, &lines(scene, inside.width.into()), scene.ui.scroll, inside, buffer);
 }
 
-/// How many rows are seen of it, and how many it has.
+/// Returns the number of visible lines of the open page and its total number of lines.
 pub fn extent(scene: &Scene<'_>, layout: &Layout) -> (usize, usize) {
     let area = area(scene, layout).unwrap_or_default();
     if scene.ui.page == Some(Page::Guide) {
@@ -45,7 +46,8 @@ pub fn extent(scene: &Scene<'_>, layout: &Layout) -> (usize, usize) {
     (inside.height.into(), lines(scene, inside.width.into()).len())
 }
 
-/// Where it lies. Causes leave the guide to be seen, for one may have been asked about them.
+/// Returns the area of the open page. The "why" page leaves the guide visible, because its question
+/// may be about the causes.
 fn area(scene: &Scene<'_>, layout: &Layout) -> Option<Rect> {
     Some(match scene.ui.page.as_ref()? {
         Page::Guide => Rect { height: layout.eras.y - layout.body.y, ..layout.body },
@@ -62,14 +64,14 @@ fn lines(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
     }
 }
 
-/// The table of keys, in two columns where there is room.
+/// Returns the table of keys, in two columns if they fit.
 fn keys(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
     let lab = matches!(scene.ui.place, Place::Lab(_));
     let places: &[Where] = if lab { &[Where::Typing, Where::Menu] } else { &[Where::List] };
     let mut lines = Vec::new();
     for place in places {
         let nodes = !scene.world.raft.nodes.is_empty();
-        // A hall is given no hints.
+        // Presentation mode has no hints.
         let has = |verb: Verb| {
             scene.ui.supports(verb)
                 && (nodes || !verb.is_for_nodes())
@@ -91,9 +93,9 @@ fn keys(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
         let half = width / 2;
         let fits = texts.iter().all(|text| keys + columns(text) < half);
         let beside = if fits { rows.len().div_ceil(2) } else { rows.len() };
-        let cell = |i: usize, room: usize| {
+        let cell = |i: usize, space: usize| {
             let text =
-                texts.get(i).map_or(String::new(), |text| left(text, room.saturating_sub(keys)));
+                texts.get(i).map_or(String::new(), |text| left(text, space.saturating_sub(keys)));
             let key = rows.get(i).map_or(String::new(), |row| left(&name(row), keys));
             [scene.span(Paint::Bright, key), scene.span(Paint::Text, text)]
         };
@@ -109,7 +111,8 @@ fn keys(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
     lines
 }
 
-/// The chain of causes, the first cause on top, each with the rule by which it happened; and which majority was missing.
+/// Returns the "why" page: the causes of an event, the earliest first, each with the Raft rule that
+/// applied. It also explains a missing majority.
 fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     let chain = events::chain(scene, seq);
     let names = events::names(chain.iter().copied(), width);
@@ -169,9 +172,9 @@ fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     lines
 }
 
-/// The two logs that did not agree, side by side as they were when one was refused for it.
+/// Returns the two logs whose mismatch caused a refusal, as they were at that time.
 fn logs(scene: &Scene<'_>, event: &Event, width: usize) -> Option<Vec<Line<'static>>> {
-    // What is removed was there until then.
+    // Use the state before the event, which still contains any removed entries.
     let then = scene.ui.past.at(event.seq - 1)?.world;
     let other = match &event.what {
         What::Raft(RaftEvent::Vote { candidate, why, .. }) if why == "log_not_up_to_date" => {
@@ -199,9 +202,9 @@ fn logs(scene: &Scene<'_>, event: &Event, width: usize) -> Option<Vec<Line<'stat
             });
             spans.push(" ".into());
         }
-        let blanks = [("index", node.last().into()), ("term", node.last_term().into())];
+        let args = [("index", node.last().into()), ("term", node.last_term().into())];
         spans.push(
-            scene.span(Paint::Text, format!(" {}", scene.ui.texts.with("why-log-ends", &blanks))),
+            scene.span(Paint::Text, format!(" {}", scene.ui.texts.with("why-log-ends", &args))),
         );
         Some(Line::from(spans))
     };

@@ -2,7 +2,7 @@
 
 use crate::lab::Picture;
 
-/// A pane's name in the program.
+/// Identifies a pane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[allow(missing_docs)]
 pub enum PaneId {
@@ -16,7 +16,7 @@ pub enum PaneId {
 }
 
 impl PaneId {
-    /// The pane that draws what a lab is about.
+    /// Returns the pane for the subject of a lab.
     pub fn of(about: Picture) -> Self {
         match about {
             Picture::Cluster => Self::Cluster,

@@ -1,5 +1,5 @@
-//! What the presenter's key does in a hall: the next thing that one can see, or what it has to wait for. The last row says it, and the key
-//! does it.
+//! Decides what the presenter's key (PgDn) does next, or what it must wait for. The bottom row and
+//! the key handler both use this decision, so they always agree.
 
 use super::action::{Verb, Wish};
 use super::demo::NOTES;
@@ -11,30 +11,30 @@ use crate::lab::session::{CommandLine, Outcome, Phase};
 use crate::raft::Role;
 use crate::world::World;
 
-/// How long what a command brings about may take to come, in microseconds: two elections.
-const COMES: u64 = 20_000_000;
+/// How long to wait for a command to take effect, in microseconds: the time of two elections.
+const EFFECT_TIMEOUT: u64 = 20_000_000;
 
-/// What the presenter's key does.
+/// The next action of the presenter's key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Next {
-    /// Asks the question with this number of the step.
+    /// Ask the question with this index.
     Ask(usize),
-    /// Types this line.
+    /// Type this command.
     Line(String),
-    /// Wants this of the course: to tell what came out of a question, to check the step, to leave it, to begin it anew.
+    /// Send this request to the lab session: reveal an answer, or check, leave or restart the step.
     Wish(Wish),
-    /// Ends what runs in the shell, for nothing else could.
+    /// Interrupt the running command, which cannot finish by itself.
     Stop,
-    /// Nothing more: that was the last step.
+    /// Nothing: the last step is finished.
     End,
-    /// Opens the lab with this id, the one behind this.
+    /// Open the next lab, which has this id.
     Lab(String),
-    /// Nothing yet: the text of this name says what one waits for.
+    /// Nothing yet. The message with this id gives the reason.
     Wait(&'static str),
 }
 
 impl Ui {
-    /// What the presenter's key does now.
+    /// Returns what the presenter's key would do now.
     pub fn next(&self, world: &World) -> Option<Next> {
         let (lesson, hall) = (self.lesson.as_ref()?, self.hall.as_ref()?);
         if self.shell.ended() {
@@ -45,33 +45,40 @@ impl Ui {
         let left = (hall.asks..questions.len())
             .filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)));
         let asks = left.filter(|_| open.is_some()).nth(usize::from(hall.told.is_none()));
-        // Where only the step's beginning helps, its questions are asked again.
-        let told = lesson.is_told_for_good();
-        if lesson.phase == Phase::Acting && (told || !world.frozen && self.is_by_hand(lesson)) {
-            return Some(Next::Wish(if hall.again && !told { Wish::Skip } else { Wish::Undo }));
+        // If only a restart can rescue the step, its questions are asked again.
+        let needs_restart = lesson.is_told_for_good();
+        if lesson.phase == Phase::Acting
+            && (needs_restart || !world.frozen && self.is_by_hand(lesson))
+        {
+            return Some(Next::Wish(if hall.again && !needs_restart {
+                Wish::Skip
+            } else {
+                Wish::Undo
+            }));
         }
         let offer = self.offer();
         let first =
             self.first(world, lesson, if let Some(Offer::Line(line)) = &offer { line } else { "" });
-        // What was undone since bears an answer out no more, and what is still to come not yet.
+        // Reveal an answer only while the world demonstrates it: not before the commands have run,
+        // and not after their effect was undone.
         let done = lines.iter().filter(|line| line.done).count();
-        let stands =
+        let is_demonstrated =
             |truth: &&Truth| truth.plain || lesson.holds || (1..lines.len()).contains(&done);
         if first.is_none()
             && (hall.told.is_none() || asks.is_none())
             && let Some(question) = &open
-            && let Some(truth) = lesson.truth(&question.id).filter(stands)
+            && let Some(truth) = lesson.truth(&question.id).filter(is_demonstrated)
         {
             return Some(Next::Wish(Wish::Answer(question.id.clone(), truth.choice.clone())));
         }
         Some(match (&lesson.phase, offer) {
-            // The hall is asked before the answer stands there.
+            // Ask the audience before the diagram shows the answer.
             (Phase::Acting, _) if first.is_none() && asks.is_some() => {
                 Next::Ask(asks.unwrap_or_default())
             }
             (Phase::Stuck(_), _) => Next::Wish(Wish::Skip),
             (Phase::Showing, _) => Next::Wait("guide-showing"),
-            // Whatever waits in frozen time waits for ever.
+            // A command that is waiting while time is frozen never finishes.
             (Phase::Acting, _)
                 if self.shell.runs() && world.frozen && self.now > hall.ended + NOTES =>
             {
@@ -82,8 +89,9 @@ impl Ui {
             (Phase::Acting, _) if self.now < hall.ended + NOTES => Next::Wait("hall-notes"),
             (Phase::Acting, _) if first.is_some() => Next::Line(first.unwrap_or_default()),
             (Phase::Acting, _) if !lesson.holds && Self::is_outdated(world, lesson) => {
-                // Of a step in which nothing is done yet, who leads next plays that part.
-                if done == 0 && self.now < hall.ended + COMES {
+                // If no command has run yet, the next leader will take over the role, so wait for
+                // it.
+                if done == 0 && self.now < hall.ended + EFFECT_TIMEOUT {
                     Next::Wait("hall-notes")
                 } else {
                     Next::Wish(Wish::Undo)
@@ -99,15 +107,17 @@ impl Ui {
                 next.map_or(Next::End, |next| Next::Lab(next.lab.id.clone()))
             }
             (_, Some(Offer::Wait(why @ ("check-running" | "guide-preparing")))) => Next::Wait(why),
-            // A presenter far from the keyboard has no other key.
+            // Offer the restart here, because a presentation remote has no other key.
             _ if lesson.mistake.is_some() => Next::Wish(Wish::Undo),
             _ if hall.missed => Next::Wish(if hall.again { Wish::Skip } else { Wish::Undo }),
-            _ if !lesson.holds && self.now < hall.ended + COMES => Next::Wait("hall-notes"),
+            _ if !lesson.holds && self.now < hall.ended + EFFECT_TIMEOUT => {
+                Next::Wait("hall-notes")
+            }
             _ => Next::Wish(Wish::Check),
         })
     }
 
-    /// Whether something is left that only frozen time can show: messages that are carried by hand.
+    /// Returns whether commands remain that need frozen time, such as delivering messages by hand.
     fn is_by_hand(&self, lesson: &View) -> bool {
         let left = |command: &CommandLine| {
             !command.done && !["lab thaw", "lab status"].contains(&&*command.line)
@@ -116,7 +126,7 @@ impl Ui {
         still && !lesson.holds && lesson.commands(self.texts.lang()).iter().any(left)
     }
 
-    /// Whether a command that is left means a leader that leads no more.
+    /// Returns whether a remaining command refers to a leader that is no longer the leader.
     fn is_outdated(world: &World, lesson: &View) -> bool {
         let Some(kept) = lesson.record.steps.get(&lesson.step().id) else { return false };
         let leads = |name| {
@@ -131,7 +141,8 @@ impl Ui {
             .any(|(role, name)| role.starts_with("leader") && means(role) && !leads(name))
     }
 
-    /// What must come before this line, for somebody improvised: what the step does not do itself is put right.
+    /// Returns a command that must run before `line`, to repair a fault that the presenter caused
+    /// outside the script.
     fn first(&self, world: &World, lesson: &View, line: &str) -> Option<String> {
         let step = lesson.step();
         let thaws = |command: &CommandLine| !command.done && command.line == "lab thaw";

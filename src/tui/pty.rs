@@ -1,7 +1,8 @@
-//! The shell pane's PTY: a real terminal device with the shell on its other side.
+//! The pseudo-terminal on which the shell runs.
 //!
-//! One thread reads and one writes, so that neither a flood of output nor a program that does not read its input can
-//! make the screen wait: output goes through a bounded channel, which slows the shell down and not us.
+//! One thread reads and another writes, so the screen never blocks on a flood of output or on a
+//! program that does not read its input. Output passes through a bounded channel, which slows down
+//! the shell rather than the screen.
 
 use std::ffi::OsString;
 use std::fs::File;
@@ -19,27 +20,28 @@ use nix::unistd::{Pid, setsid, tcgetpgrp};
 
 use crate::i18n::Message;
 
-/// Names of programs that wait for the person: leaving them loses nothing.
+/// The names of shells. Leaving while one is in the foreground loses no work.
 const SHELLS: [&str; 9] =
     ["sh", "bash", "dash", "zsh", "fish", "ash", "busybox", "ksh", "terrarium"];
 
-/// A running shell. Dropping it hangs its terminal up.
+/// A running shell. Dropping it hangs up its terminal.
 pub struct Pty {
     master: OwnedFd,
     child: Option<Child>,
     keys: Sender<Vec<u8>>,
 }
 
-/// What comes out of the PTY.
+/// Output from the PTY.
 pub enum Output {
-    /// Bytes.
+    /// The shell wrote these bytes.
     Wrote(Vec<u8>),
-    /// The shell has ended.
+    /// The shell has exited.
     Ended,
 }
 
 impl Pty {
-    /// Starts `argv` on a new terminal of this size. `out` takes what comes; it may wait.
+    /// Starts `argv` on a new terminal of this size. `out` receives the output and may block; it
+    /// returns false to stop reading.
     pub fn start(
         argv: Vec<OsString>,
         (columns, rows): (u16, u16),
@@ -69,25 +71,25 @@ impl Pty {
         Ok(Self { master: pair.master, child: Some(child), keys })
     }
 
-    /// Types these bytes. Never waits.
+    /// Sends these bytes to the shell without blocking.
     pub fn write(&self, bytes: Vec<u8>) {
-        // An error says that the shell is gone, which its output tells too.
+        // An error means that the shell has exited, which the reader also reports.
         let _ = self.keys.send(bytes);
     }
 
-    /// Tells the shell its new size.
+    /// Resizes the terminal.
     pub fn resize(&self, columns: u16, rows: u16) {
         let size = size(columns, rows);
         // SAFETY: the size outlives the call.
         unsafe { libc::ioctl(self.master.as_raw_fd(), libc::TIOCSWINSZ, &raw const size) };
     }
 
-    /// The process that was started on it.
+    /// Returns the PID of the started process.
     pub fn process(&self) -> Option<u32> {
         self.child.as_ref().map(std::process::Child::id)
     }
 
-    /// What runs in the shell's foreground, if it is not a shell.
+    /// Returns the name of the foreground program, unless it is a shell.
     pub fn busy(&self) -> Option<String> {
         let leader = tcgetpgrp(self.master.as_fd()).ok()?;
         let name = std::fs::read_to_string(format!("/proc/{leader}/comm")).ok()?;
@@ -100,7 +102,7 @@ impl Drop for Pty {
     fn drop(&mut self) {
         let Some(mut child) = self.child.take() else { return };
         let _ = spawn("shell-end", move || {
-            // A shell that hears the hang-up writes its history first.
+            // Send SIGHUP first, so that the shell can save its history.
             let _ = kill(Pid::from_raw(child.id().cast_signed()), Signal::SIGHUP);
             for _ in 0..25 {
                 if !matches!(child.try_wait(), Ok(None)) {
@@ -114,7 +116,7 @@ impl Drop for Pty {
     }
 }
 
-/// Starts a program that has the terminal's other side for its own.
+/// Starts a program with `slave` as its controlling terminal.
 fn run(argv: &[OsString], master: &OwnedFd, slave: OwnedFd) -> io::Result<Child> {
     for end in [master, &slave] {
         fcntl(end, FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC))?;
@@ -127,12 +129,13 @@ fn run(argv: &[OsString], master: &OwnedFd, slave: OwnedFd) -> io::Result<Child>
         command.current_dir(home);
     }
     command.stdin(slave.try_clone()?).stdout(slave.try_clone()?).stderr(slave);
-    // SAFETY: system calls alone; no memory is asked for between fork and exec.
+    // SAFETY: `take_terminal` makes only system calls and does not allocate.
     unsafe { command.pre_exec(take_terminal) };
     command.spawn()
 }
 
-/// Makes standard input the terminal of a new session, with every signal as a shell expects it.
+/// Starts a new session with standard input as its terminal, and resets the signals to their
+/// defaults.
 fn take_terminal() -> io::Result<()> {
     use Signal::{SIGALRM, SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU};
     for number in [SIGALRM, SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU] {
@@ -140,7 +143,7 @@ fn take_terminal() -> io::Result<()> {
         unsafe { signal(number, SigHandler::SigDfl) }?;
     }
     setsid()?;
-    // SAFETY: no memory is handed over.
+    // SAFETY: this ioctl takes no pointer.
     if unsafe { libc::ioctl(0, libc::TIOCSCTTY, 0) } < 0 {
         Err(io::Error::last_os_error())
     } else {

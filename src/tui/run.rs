@@ -1,9 +1,10 @@
-//! The driver: terminal, keyboard, signals, the keeper's client, the shell's PTY, around [`update`] and [`view`].
+//! The driver around [`update()`] and [`view()`]: terminal, keyboard, signals, the connection to
+//! the keeper and the shell's PTY.
 //!
-//! One thread, one loop: wait until something comes, fold everything that has come into the world and the screen, draw
-//! once. What the person does is drawn at once; what the world does at most fifteen times a second; when nothing comes and
-//! nothing moves, nothing is drawn and nothing wakes. Whatever takes time (opening a world, resetting it) is done on a
-//! thread of its own, which tells its outcome through the inbox like everything else.
+//! A single loop waits for input, applies everything that has arrived, and draws once. The user's
+//! actions are drawn immediately, and the world's events at most 15 times a second. If nothing
+//! arrives or moves, the loop sleeps. Slow work, such as opening a world, runs on another thread
+//! and reports back through the inbox.
 
 mod open;
 
@@ -38,17 +39,17 @@ use super::terminal::{Answer, Heard, Screen};
 use super::{update, view};
 use crate::settings::Settings;
 
-/// Why the screen ended.
+/// The reason why the screen exited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Gone {
-    /// The person left.
+    /// The user quit.
     Left,
-    /// This signal came.
+    /// This signal was received.
     Signal(i32),
 }
 
-/// What comes to the loop from other threads. The number is that of the opening: what belongs to a lab that was left
-/// in the meantime is dropped.
+/// A message to the loop from another thread. The number identifies one opening of a lab, so that
+/// late messages from a closed lab can be dropped.
 enum Mail {
     Signal(i32),
     Input(Option<io::Result<Input>>),
@@ -59,8 +60,8 @@ enum Mail {
     Lesson(u64),
 }
 
-/// Hangs up when the terminal does. The kernel's own SIGHUP goes to the terminal's session alone, and the screen may live
-/// in another one (`su -c`); waits on a thread of its own, which costs nothing.
+/// Starts a thread that sends this process SIGHUP when the terminal hangs up. The kernel signals
+/// only the terminal's own session, and under `su -c` the screen is in another one.
 pub(super) fn hang_up_with_the_terminal() {
     std::thread::spawn(|| {
         let stdin = std::io::stdin();
@@ -70,16 +71,17 @@ pub(super) fn hang_up_with_the_terminal() {
     });
 }
 
-/// A lab to begin anew in hall mode, at once. The program ends with it.
+/// A lab to restart immediately in presentation mode. Leaving it exits the program.
 pub struct Demo {
     pub lab: String,
-    /// The step to begin with, if not the first.
+    /// The step to start at, if not the first.
     pub step: Option<String>,
-    /// Where to record it.
+    /// The file to record to.
     pub record: Option<PathBuf>,
 }
 
-/// Runs the screen until the person leaves. The course is read after the first frame, on a thread of its own.
+/// Runs the screen until the user quits. The labs are loaded on another thread after the first
+/// frame.
 pub fn run(host: Host, demo: Option<Demo>) -> io::Result<Gone> {
     start(host, demo, None)
 }
@@ -96,10 +98,10 @@ fn start(host: Host, demo: Option<Demo>, playground: Option<bool>) -> io::Result
         let _ = mail.send(Mail::Act(Action::Replied(Err(warning))));
     }
     let panics = mail.clone();
-    let told = move |panic| drop(panics.send(Mail::Act(Action::Replied(Err(panic)))));
+    let on_panic = move |panic| drop(panics.send(Mail::Act(Action::Replied(Err(panic)))));
     let record = demo.as_ref().and_then(|demo| Some((&demo.lab, demo.record.as_ref()?)));
     let out = record.map_or(Ok(Out::default()), |(lab, file)| Out::record(file, lab))?;
-    let mut screen = Screen::take(out, told)?;
+    let mut screen = Screen::take(out, on_panic)?;
     hang_up_with_the_terminal();
     let size = screen.terminal.size()?;
 
@@ -107,11 +109,11 @@ fn start(host: Host, demo: Option<Demo>, playground: Option<bool>) -> io::Result
     let world = World::default();
     screen.draw(|frame| view(&world, &ui, frame))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let (shell, shelled) = mpsc::channel(16);
-    let told = mail.clone();
+    let (shell, shell_output) = mpsc::channel(16);
+    let sender = mail.clone();
     let course = || Course::of_environment().map_err(|bad| bad.to_string());
-    std::thread::spawn(move || told.send(Mail::Course(open::caught(course))));
-    let mut event_loop = Loop {
+    std::thread::spawn(move || sender.send(Mail::Course(open::caught(course))));
+    let mut event_loop = EventLoop {
         screen,
         ui,
         settings,
@@ -127,13 +129,13 @@ fn start(host: Host, demo: Option<Demo>, playground: Option<bool>) -> io::Result
         due: Due::Now,
         moves: None,
         answer: Answer::default(),
-        telling: None,
+        explaining: None,
         demo,
     };
     if let Some(reset) = playground {
         event_loop.start_in_playground(reset);
     }
-    runtime.block_on(event_loop.live(inbox, shelled))
+    runtime.block_on(event_loop.live(inbox, shell_output))
 }
 
 /// When the next frame is due.
@@ -144,7 +146,7 @@ enum Due {
     Now,
 }
 
-struct Loop {
+struct EventLoop {
     screen: Screen,
     ui: Ui,
     settings: Settings,
@@ -158,19 +160,19 @@ struct Loop {
     opening: u64,
     gone: Option<Gone>,
     due: Due,
-    /// When the picture changes by itself, wall time in microseconds.
+    /// The wall time at which the screen next changes without input, in microseconds.
     moves: Option<u64>,
     answer: Answer,
-    /// The lab that the person wants to tell about, in an editor.
-    telling: Option<String>,
+    /// The lab whose explanation the user wants to edit.
+    explaining: Option<String>,
     demo: Option<Demo>,
 }
 
-impl Loop {
+impl EventLoop {
     async fn live(
         mut self,
         mut inbox: UnboundedReceiver<Mail>,
-        mut shelled: mpsc::Receiver<(u64, pty::Output)>,
+        mut shell_output: mpsc::Receiver<(u64, pty::Output)>,
     ) -> io::Result<Gone> {
         signals(&self.mail)?;
         let mut keys = listen(self.mail.clone());
@@ -187,17 +189,17 @@ impl Loop {
                         self.take(mail)?;
                     }
                 }
-                output = shelled.recv() => {
-                    output.into_iter().try_for_each(|o| self.shelled(o))?;
+                output = shell_output.recv() => {
+                    output.into_iter().try_for_each(|o| self.shell_output(o))?;
                     for _ in 0..32 {
-                        let Ok(output) = shelled.try_recv() else { break };
-                        self.shelled(output)?;
+                        let Ok(output) = shell_output.try_recv() else { break };
+                        self.shell_output(output)?;
                     }
                 }
                 Some(()) = OptionFuture::from(self.wake(drawn).map(sleep_until)) => self.due = self.due.max(Due::Soon),
             }
-            if let Some(lab) = self.telling.take() {
-                // Nobody else may read the keyboard meanwhile.
+            if let Some(lab) = self.explaining.take() {
+                // Stop reading the keyboard while the editor runs.
                 keys.abort();
                 let _ = keys.await;
                 self.tell(&lab)?;
@@ -211,7 +213,7 @@ impl Loop {
         }
     }
 
-    /// When to wake though nothing comes: for a frame that is due, or for what moves by itself.
+    /// Returns when to wake up without input, for a pending frame or an animation.
     fn wake(&self, drawn: Instant) -> Option<Instant> {
         if self.due == Due::Soon {
             return Some(drawn + self.frame());
@@ -220,13 +222,13 @@ impl Loop {
             .map(|at| Instant::now() + Duration::from_micros(at.saturating_sub(now()).max(1000)))
     }
 
-    /// The time from one frame to the next, for what the world does.
+    /// Returns the minimum time between frames that show the world's events.
     fn frame(&self) -> Duration {
         Duration::from_micros(self.ui.pulse.pace(&self.world, self.ui.now))
     }
 
     fn draw(&mut self) -> io::Result<()> {
-        // The news of another size may come late, or never: below `su -c` they go to another session.
+        // Poll the size, because SIGWINCH may be late, or go to another session under `su -c`.
         let size = self.screen.terminal.size()?;
         if (size.width, size.height) != self.ui.size {
             self.act(Action::Resize(size.width, size.height))?;
@@ -242,10 +244,10 @@ impl Loop {
         screen.draw(|frame| view(world, ui, frame))
     }
 
-    /// Something happens on the screen; what it asks for is carried out.
+    /// Applies an action and performs its effects.
     fn act(&mut self, action: Action) -> io::Result<()> {
         let effects = update(&mut self.ui, &self.world, action);
-        effects.into_iter().try_for_each(|effect| self.carry_out(effect))
+        effects.into_iter().try_for_each(|effect| self.perform(effect))
     }
 
     fn input(&mut self, input: Option<io::Result<Input>>) -> io::Result<()> {
@@ -272,7 +274,7 @@ impl Loop {
     }
 
     fn take(&mut self, mail: Mail) -> io::Result<()> {
-        // What comes after a rest comes now, and not when the screen last looked at the clock.
+        // Update the clock first, because the loop may have slept for a long time.
         self.act(Action::Time(now()))?;
         match mail {
             Mail::Signal(libc::SIGCONT) => self.retake(),
@@ -303,7 +305,7 @@ impl Loop {
         }
     }
 
-    /// The world's news are folded into it, and told to the screen.
+    /// Applies an update to the world and then passes it to the screen.
     fn see(&mut self, seen: Update) -> io::Result<()> {
         match seen {
             Update::Snapshot(world) => {
@@ -324,7 +326,7 @@ impl Loop {
         }
     }
 
-    fn shelled(&mut self, (opening, output): (u64, pty::Output)) -> io::Result<()> {
+    fn shell_output(&mut self, (opening, output): (u64, pty::Output)) -> io::Result<()> {
         if opening != self.opening {
             return Ok(());
         }
@@ -338,7 +340,7 @@ impl Loop {
         }
     }
 
-    /// The labs, and how far each is.
+    /// Refreshes the list of labs and their progress.
     fn list(&mut self) -> io::Result<()> {
         self.due = Due::Now;
         let folder = progress::folder();
@@ -348,21 +350,21 @@ impl Loop {
         self.act(Action::Cards(cards))
     }
 
-    /// The open lab went on.
+    /// Refreshes the view of the open lab.
     fn lesson(&mut self) -> io::Result<()> {
         self.due = Due::Now;
         let view = self.lab.as_ref().and_then(|lab| Some(lab.session.as_ref()?.view()));
         view.map_or(Ok(()), |view| self.act(Action::Lesson(view)))
     }
 
-    fn carry_out(&mut self, effect: Effect) -> io::Result<()> {
+    fn perform(&mut self, effect: Effect) -> io::Result<()> {
         match effect {
             Effect::Send(command) => self.send(command),
             Effect::Report(what) => {
                 self.lab.iter().for_each(|lab| lab.client.report("shell", what.clone()))
             }
             Effect::Open(lab) if self.demo.is_some() => self.show(lab),
-            // A student's own lab is left first; the list knows the next one.
+            // Outside a demo, return to the list instead of opening the next lab directly.
             Effect::Open(_) if self.lab.is_some() => return self.leave(false),
             Effect::Open(lab) => self.open(&lab, None),
             Effect::Leave { sure } => return self.leave(sure),
@@ -371,8 +373,8 @@ impl Loop {
             Effect::Lesson(wish) => self.lab.iter().for_each(|lab| lab.wish(&wish)),
             Effect::Type(bytes) => self.pty.iter().for_each(|pty| pty.write(bytes.clone())),
             Effect::Shell(columns, rows) => return self.size_shell(columns, rows),
-            Effect::Aside(told, words) => self.aside(told, words),
-            Effect::Tell(lab) => self.telling = Some(lab),
+            Effect::Aside(message_id, words) => self.run_in_background(message_id, words),
+            Effect::Tell(lab) => self.explaining = Some(lab),
             Effect::Suspend => return self.suspend(),
             Effect::Keep => {
                 crate::i18n::switch_to(self.ui.texts);
@@ -386,7 +388,7 @@ impl Loop {
         Ok(())
     }
 
-    /// `terrarium explain`, with the whole terminal; then how much is written.
+    /// Runs `terrarium explain` on the whole terminal, then reports the length of the saved text.
     fn tell(&mut self, lab: &str) -> io::Result<()> {
         let mut explain = Command::new(std::env::current_exe()?);
         let mut ended = Ok(Default::default());
@@ -408,13 +410,14 @@ impl Loop {
         }))
     }
 
-    /// Runs this program aside; the screen tells which file it wrote.
-    fn aside(&self, told: &'static str, words: Vec<String>) {
+    /// Runs this executable in the background, then shows the message `message_id` with the file
+    /// that it wrote.
+    fn run_in_background(&self, message_id: &'static str, words: Vec<String>) {
         let (mail, texts) = (self.mail.clone(), self.ui.texts);
         std::thread::spawn(move || {
             let ran =
                 std::env::current_exe().and_then(|exe| Command::new(exe).args(words).output());
-            let told = match ran {
+            let reply = match ran {
                 Ok(ran) if ran.status.success() => {
                     let file = String::from_utf8_lossy(&ran.stdout)
                         .lines()
@@ -426,28 +429,28 @@ impl Loop {
                         .join(file)
                         .display()
                         .to_string();
-                    // What is still to do is said on standard error.
-                    let more = if told == "report-written" {
+                    // `report` lists unfinished work on standard error.
+                    let more = if message_id == "report-written" {
                         String::from_utf8_lossy(&ran.stderr)
                     } else {
                         "".into()
                     };
                     let more = more.lines().next().unwrap_or_default();
-                    Ok(format!("{more}  {}", texts.with(told, &[("file", file.into())]))
+                    Ok(format!("{more}  {}", texts.with(message_id, &[("file", file.into())]))
                         .trim_start()
                         .to_owned())
                 }
                 Ok(ran) => Err(String::from_utf8_lossy(&ran.stderr).trim().to_owned()),
                 Err(why) => Err(why.to_string()),
             };
-            mail.send(Mail::Act(Action::Replied(told)))
+            mail.send(Mail::Act(Action::Replied(reply)))
         });
     }
 
     fn send(&self, command: crate::world::Command) {
         let Some(lab) = &self.lab else { return };
         let mail = self.mail.clone();
-        // What comes of it one sees in the picture.
+        // The diagram shows a success, so report only errors.
         lab.client.send("screen", command, move |outcome| {
             outcome
                 .err()
@@ -456,7 +459,7 @@ impl Loop {
         });
     }
 
-    /// The shell's terminal has a size: the shell is started, or told.
+    /// Resizes the shell's terminal, or starts the shell at this size.
     fn size_shell(&mut self, columns: u16, rows: u16) -> io::Result<()> {
         if let Some(pty) = &self.pty {
             pty.resize(columns, rows);
@@ -482,14 +485,14 @@ impl Loop {
         self.retake()
     }
 
-    /// The terminal may have been used by others.
+    /// Takes the terminal again after another program may have used it.
     fn retake(&mut self) -> io::Result<()> {
         self.due = Due::Now;
         self.screen.retake()
     }
 }
 
-/// Brings the signals that the loop listens to.
+/// Forwards the signals that the loop handles to its inbox.
 fn signals(mail: &UnboundedSender<Mail>) -> io::Result<()> {
     for number in [libc::SIGTERM, libc::SIGHUP, libc::SIGINT, libc::SIGCONT, libc::SIGTSTP] {
         let (mut signal, mail) = (signal(SignalKind::from_raw(number))?, mail.clone());
@@ -500,7 +503,8 @@ fn signals(mail: &UnboundedSender<Mail>) -> io::Result<()> {
     Ok(())
 }
 
-/// Brings what the terminal says, on a task of its own: the library is slow to say that there is nothing.
+/// Forwards terminal input to the inbox. This is a separate task because polling crossterm for
+/// input is slow even when there is none.
 fn listen(mail: UnboundedSender<Mail>) -> JoinHandle<()> {
     tokio::spawn(async move {
         let mut keys = EventStream::new();
@@ -514,16 +518,16 @@ fn listen(mail: UnboundedSender<Mail>) -> JoinHandle<()> {
     })
 }
 
-/// What the loop needs of a client besides.
+/// Forwards the world's updates to the inbox, and waits for the first snapshot.
 fn watch(client: &Client, opening: u64, mail: UnboundedSender<Mail>) -> io::Result<()> {
     let (tell, first) = std::sync::mpsc::channel::<()>();
     let mut tell = Some(tell);
     client.watch(move |seen| {
         drop(mail.send(Mail::World(opening, seen)));
-        // Who waits for the first hears that nobody will send any more.
+        // Dropping the sender wakes the waiting thread.
         drop(tell.take());
     })?;
-    // The shell begins where it stood, and that is in the first picture of the world.
+    // The shell starts in its previous directory, which is in the snapshot.
     let _ = first.recv_timeout(std::time::Duration::from_secs(10));
     Ok(())
 }

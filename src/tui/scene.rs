@@ -1,4 +1,4 @@
-//! What every pane and picture is drawn from.
+//! The input from which every pane is drawn.
 
 use ratatui::style::Style;
 use ratatui::text::Span;
@@ -10,22 +10,23 @@ use super::recent_traffic::Pulse;
 use super::screen_state::Ui;
 use super::theme::Paint;
 
-/// What is drawn from: the world now, or at the moment that is looked at.
+/// The world to draw, in the present or at an earlier moment, with the state of the screen.
 #[derive(Clone, Copy)]
 pub struct Scene<'a> {
     pub world: &'a World,
     /// Its wall time, microseconds since the epoch.
     pub now: u64,
-    /// Its links and clocks.
+    /// Its recent messages and clocks.
     pub pulse: &'a Pulse,
-    /// Whether one has gone there, for it is past; a picture that lingers has not.
+    /// Whether the user chose an earlier moment. This is false when the diagram slows down by
+    /// itself.
     pub past: bool,
-    /// What the person looks at.
+    /// The state of the screen.
     pub ui: &'a Ui,
 }
 
 impl<'a> Scene<'a> {
-    /// What is looked at: `world` is the picture of now.
+    /// Returns the scene to display: the selected earlier moment, or else `world`.
     pub fn new(world: &'a World, ui: &'a Ui) -> Self {
         let (world, now, pulse) = ui.moment.as_ref().map_or((world, ui.now, &ui.pulse), |moment| {
             (&moment.world, moment.now, &moment.pulse)
@@ -49,12 +50,12 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Whether one has gone back from now; where all is past there is no now.
+    /// Returns whether the user has rewound from the present. A replayed file has no present.
     pub fn is_back(&self) -> bool {
         self.past && !self.ui.replay
     }
 
-    /// The last event before it was the person's turn in this step, and its time.
+    /// Returns the number and time of the last event before the user's turn in this step.
     pub fn begun(&self) -> (u64, u64) {
         if let Some(playground) = self.ui.playground {
             return playground.since;
@@ -63,27 +64,27 @@ impl<'a> Scene<'a> {
         lesson.and_then(|view| view.record.steps.get(&view.step().id)?.begun).unwrap_or_default()
     }
 
-    /// The ground of what can go back in time.
+    /// Returns the background of the panes that can be rewound.
     pub fn pane(&self) -> Paint {
         if self.is_back() { Paint::Past } else { Paint::Pane }
     }
 
-    /// How `paint` looks.
+    /// Returns the style of text in this colour.
     pub fn of(&self, paint: Paint) -> Style {
         self.ui.theme.of(paint)
     }
 
-    /// Text of the paint `ink` on a ground of the paint `ground`.
+    /// Returns the style of text in the colour `ink` on the background `ground`.
     pub fn on(&self, ink: Paint, ground: Paint) -> Style {
         self.ui.theme.on(ink, ground)
     }
 
-    /// The text of this name.
+    /// Returns the translated message with this id.
     pub fn tr(&self, id: &str) -> String {
         self.ui.tr(id)
     }
 
-    /// A painted text.
+    /// Returns a span of text in this colour.
     pub fn span(&self, paint: Paint, text: impl Into<String>) -> Span<'static> {
         Span::styled(text.into(), self.of(paint))
     }

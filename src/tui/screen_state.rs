@@ -1,4 +1,4 @@
-//! What this person looks at: everything on the screen that is not the world.
+//! The state of the screen: everything that is displayed but is not part of the world.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,10 +21,10 @@ use super::theme::{Paint, Theme};
 use super::width::columns;
 use crate::i18n::Texts;
 
-/// From this many columns on the guide stands beside the picture.
+/// The minimum width at which the guide is beside the diagram.
 pub const WIDE: u16 = 120;
 
-/// How long a notice stays for each of its columns, of which it has 60 at least; in microseconds.
+/// How long a notice stays per column of text, in microseconds. It counts as at least 60 columns.
 const NOTICE: u64 = 100_000;
 
 /// The state of the screen.
@@ -32,69 +32,73 @@ const NOTICE: u64 = 100_000;
 pub struct Ui {
     /// Columns and rows of the terminal.
     pub size: (u16, u16),
-    /// Wall time, microseconds since the epoch, as far as the screen was told.
+    /// The last known wall time, in microseconds since the epoch.
     pub now: u64,
     /// The language.
     pub texts: Texts,
     /// The colours.
     pub theme: Theme,
-    /// Which screen.
+    /// The current page: the list or a lab.
     pub place: Place,
     /// The labs.
     pub cards: Vec<Card>,
-    /// Why there are none; empty while they are still read.
+    /// The errors from loading the labs. Empty while they are loading.
     pub no_cards: String,
-    /// Which one is selected in the list.
+    /// The index of the selected entry in the list. The playground follows the labs.
     pub card: usize,
-    /// The open lab, as its session shows it; none before it is open.
+    /// The session's view of the open lab.
     pub lesson: Option<Arc<View>>,
-    /// Whether the keyboard is lent to the screen: the next key acts here and not in the shell.
+    /// Whether the prefix key (Esc) is active, so that the next key goes to the screen instead of
+    /// the shell.
     pub lent: bool,
-    /// What was asked for last, until something is done.
+    /// The latest feedback. It stays until the user's next action.
     pub matter: Option<Matter>,
-    /// The question that one reads, until it is answered and came out so.
+    /// The id of the question that the user is reading. It stays until it is answered correctly.
     pub reads: Option<String>,
-    /// What costs something and was asked for: Enter does it. With the words that say what it costs, and when it was asked.
+    /// An action that is waiting for Enter to confirm it, with its prompt and the time of the
+    /// request.
     pub again: Option<(Verb, String, u64)>,
-    /// Whether the last key that the screen took was Esc: one more leads back to the shell.
+    /// Whether the screen's last key was Esc. A second Esc returns to the shell.
     pub escaped: bool,
-    /// By how many the panes are turned on, for whoever wants to see the others.
+    /// The number of times that the user has switched panes.
     pub turned: usize,
-    /// What has the whole screen.
+    /// The zoomed pane.
     pub whole: Whole,
-    /// What lies over the picture.
+    /// The page that covers the diagram.
     pub page: Option<Page>,
-    /// The first line of that, or of a picture that has the whole screen.
+    /// The first visible line of that page.
     pub scroll: usize,
-    /// The first line of the guide beside the picture.
+    /// The first visible line of the guide.
     pub guide_scroll: usize,
-    /// The chosen node.
+    /// The selected node.
     pub node: Option<Name>,
-    /// A line for the person, for a few seconds.
+    /// A temporary message in the bottom row.
     pub notice: Option<Notice>,
-    /// The recent past of links and clocks.
+    /// The recent messages and clocks.
     pub pulse: Pulse,
-    /// What has happened since the watch began.
+    /// The history since the screen started watching the world.
     pub past: Past,
-    /// The moment of it that is looked at.
+    /// The earlier moment that is displayed.
     pub moment: Option<Moment>,
-    /// The one that was left by the last key.
+    /// The moment that was displayed before the last key returned to the present.
     pub left: Option<Moment>,
-    /// How it is played, if it is.
+    /// The running playback, if any.
     pub plays: Option<Play>,
-    /// The event that was played as what was decided there.
+    /// The number of the key moment that was last replayed or displayed.
     pub decision: Option<u64>,
     /// The shell's terminal.
     pub shell: Shell,
-    /// Whether a line has ended of which the lesson has not said what came of it; until then no command is offered.
+    /// Whether a command has finished that the session has not evaluated yet. No command is
+    /// suggested until it has.
     pub unjudged: bool,
-    /// Enter while the stage is set and what is typed behind it, or a digit while the checks look: they count when that is over.
+    /// Deferred keys: Enter and later keys while a step is being prepared, or a digit during a
+    /// check. They are processed afterwards.
     pub waits: Vec<KeyEvent>,
-    /// The command that the screen types.
+    /// The command that the screen is typing for the user.
     pub typing: Option<Typing>,
-    /// Hall mode, if it is on.
+    /// The state of presentation mode, if it is on.
     pub hall: Option<Hall>,
-    /// Whether it is all past: there is no lab and no shell.
+    /// Whether a file is being replayed, so that there is no live lab or shell.
     pub replay: bool,
     /// The playground, if it is open instead of a lab.
     pub playground: Option<Playground>,
@@ -111,53 +115,53 @@ pub enum Place {
     Lab(String),
 }
 
-/// What has the whole screen.
+/// The pane that is zoomed to the whole screen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Whole {
-    /// Nothing: everything has its place.
+    /// No pane is zoomed.
     #[default]
     None,
-    /// The picture; the shell comes back when something is typed.
+    /// The diagram. Typing restores the shell.
     Picture,
     Shell,
 }
 
-/// What lies over the picture until Esc.
+/// A page that covers the diagram until Esc.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Page {
-    /// What the signs in the picture mean.
+    /// The legend.
     Signs,
-    /// Every key.
+    /// The table of keys.
     Keys,
-    /// The whole guide, where there is no room for it beside the picture.
+    /// The full guide, if it does not fit beside the diagram.
     Guide,
-    /// The chain of causes of the event with this id.
+    /// The causes of the event with this number.
     Why(u64),
 }
 
-/// A line for the person.
+/// A temporary message in the bottom row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Notice {
-    /// The line.
+    /// The text.
     pub text: String,
-    /// Good, bad or plain.
+    /// Its colour.
     pub paint: Paint,
-    /// When it goes, wall time in microseconds.
+    /// The wall time at which it expires, in microseconds.
     pub until: u64,
 }
 
 impl Ui {
-    /// The first screen, before anything is known.
+    /// Creates the initial state, before the labs are loaded.
     pub fn new(texts: Texts, theme: Theme, size: (u16, u16), now: u64) -> Self {
         Self { size, now, texts, theme, ..Self::default() }
     }
 
-    /// Whether the guide is only what to do now.
+    /// Returns whether the guide shows only the next action.
     pub fn is_narrow(&self) -> bool {
         self.size.0 < WIDE || self.hall.is_some()
     }
 
-    /// The pane that the lab is about.
+    /// Returns the main pane of the open lab or the playground.
     pub fn picture(&self) -> Option<PaneId> {
         match self.playground {
             Some(playground) => Some(playground.focus),
@@ -176,28 +180,33 @@ impl Ui {
         !self.cards.is_empty() || !self.no_cards.is_empty()
     }
 
-    /// Whether the step is passed.
+    /// Returns whether the current step is passed.
     pub fn passed(&self) -> bool {
         self.lesson.as_ref().is_some_and(|lesson| lesson.state(lesson.at).is_done())
     }
 
-    /// Whether the person is shown how the step is done.
+    /// Returns whether the solution is being shown.
     pub fn is_shown(&self) -> bool {
         self.lesson.as_ref().is_some_and(|lesson| lesson.phase == Phase::Showing)
     }
 
-    /// Whether the checks look just now.
+    /// Returns whether a check is running.
     pub fn checking(&self) -> bool {
         self.lesson.as_ref().is_some_and(|lesson| lesson.phase == Phase::Checking)
     }
 
-    /// Whether the lab has no step behind this one.
+    /// Returns whether the current step is the last one.
     pub fn is_last_step(&self) -> bool {
         self.lesson.as_ref().is_some_and(|lesson| lesson.at + 1 == lesson.lab.steps.len())
     }
 
-    /// The question that a digit answers now: one that was just answered wrong, else the first without an answer, else one that
-    /// came out otherwise, else one that has not come out yet, for whoever thinks again; only where it is to be seen.
+    /// Returns the question that a digit would answer. In order of preference, it is:
+    ///
+    /// * the one that was just answered wrongly;
+    /// * the first unanswered one;
+    /// * one that was answered wrongly earlier;
+    /// * one whose answer cannot be checked yet, so that the user can change it. This applies only
+    ///   if the full guide is visible.
     pub fn question(&self) -> Option<QuestionLine> {
         let lesson = self.lesson.as_ref().filter(|lesson| {
             lesson.phase != Phase::Passed && !lesson.state(lesson.at).is_shown()
@@ -205,7 +214,7 @@ impl Ui {
         let mut questions = lesson.questions(self.texts.lang());
         let rank = |question: &QuestionLine| match question.outcome {
             Outcome::Otherwise(_) if self.was_answered_last(question) => 0,
-            // No other takes the place of the question that one reads.
+            // Do not replace the question that the user is reading.
             Outcome::Open | Outcome::Otherwise(_) if self.reads.as_ref() == Some(&question.id) => 1,
             Outcome::Open => 2,
             Outcome::Otherwise(_) => 3,
@@ -213,7 +222,8 @@ impl Ui {
             Outcome::AsSaid(_) => 5,
         };
         if let Some(hall) = &self.hall {
-            // Each is asked before anything is done; then all look at the first whose answer is there.
+            // Ask every question before any command runs. Then show the first one whose answer is
+            // known.
             let open = || {
                 (0..questions.len())
                     .filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)))
@@ -226,7 +236,7 @@ impl Ui {
                 .or_else(|| open().next())?;
             return Some(questions.swap_remove(at));
         }
-        // Who thinks again means the last answer.
+        // Among equals, prefer the last one answered: the user may want to change that answer.
         let at = (0..questions.len()).min_by_key(|at| {
             let question = &questions[*at];
             (rank(question), !self.was_answered_last(question))
@@ -235,7 +245,8 @@ impl Ui {
             .then(|| questions.swap_remove(at))
     }
 
-    /// Whether a digit answers the question: not one that is out of sight, nor one whose answer a hall has been told or is about to see.
+    /// Returns whether a digit answers the question. It does not if the question is hidden, or if
+    /// the audience is seeing or about to see the answer.
     pub fn hears(&self) -> bool {
         let is_seen =
             self.whole == Whole::None && !matches!(self.page, Some(Page::Signs | Page::Keys));
@@ -246,24 +257,24 @@ impl Ui {
         is_seen && self.hall.as_ref().is_none_or(|hall| free && hall.told.is_none())
     }
 
-    /// Whether nothing was done since this question was answered.
+    /// Returns whether answering this question was the user's last action.
     pub fn was_answered_last(&self, question: &QuestionLine) -> bool {
         matches!(&self.matter, Some(Matter::Answer(id)) if *id == question.id)
     }
 
-    /// The question that waits for an answer.
+    /// Returns the question that is waiting for an answer.
     pub fn open_question(&self) -> Option<QuestionLine> {
         self.question().filter(|question| !matches!(question.outcome, Outcome::NotYet(_)))
     }
 
-    /// Whether a question of this step has not come out yet, answered or not.
+    /// Returns whether any question of this step is not yet confirmed as correctly answered.
     pub fn wonders(&self) -> bool {
         let questions = self.lesson.iter().flat_map(|lesson| lesson.questions(self.texts.lang()));
         !self.passed()
             && questions.into_iter().any(|question| !matches!(question.outcome, Outcome::AsSaid(_)))
     }
 
-    /// What was asked for or came last, and so matters more than the question that is open.
+    /// Returns the latest feedback, which takes priority over the open question.
     pub fn matters(&self) -> Option<Matter> {
         let stands = |matter: &Matter| match matter {
             Matter::Reason => self.lesson.as_ref().is_some_and(|lesson| lesson.has_reason()),
@@ -272,7 +283,7 @@ impl Ui {
         self.matter.clone().filter(|_| !self.passed()).filter(stands)
     }
 
-    /// What stands in the prompt in grey: the step's next command, and when there is none left, how to go on.
+    /// Returns the suggestion at the prompt: the step's next command, or else how to continue.
     pub fn offer(&self) -> Option<Offer> {
         if self.playground.is_some() {
             return Some(Offer::Do(Verb::Turn));
@@ -289,7 +300,7 @@ impl Ui {
             Phase::Acting | Phase::Showing => {
                 let lang = self.texts.lang();
                 let commands = lesson.commands(lang);
-                // The picture says it already, and a hall has no room for so many words.
+                // Presentation mode skips `lab status`: its output is long and repeats the diagram.
                 let fits = |one: &&CommandLine| self.hall.is_none() || one.line != "lab status";
                 let other =
                     || commands.iter().filter(fits).find(|one| !one.done && !one.waits).cloned();
@@ -301,7 +312,7 @@ impl Ui {
                     None if lesson.phase == Phase::Showing => Offer::Wait("guide-showing"),
                     None if lesson.is_lost(lang) => Offer::Wait("offer-mend"),
                     None if self.open_question().is_some() => Offer::Wait("offer-answer"),
-                    // What went wrong again and again is not offered.
+                    // A command that has failed repeatedly is no longer suggested.
                     None if lesson.misses() && !lesson.failed.is_empty() => {
                         Offer::Wait("offer-mend")
                     }
@@ -319,12 +330,12 @@ impl Ui {
         }
     }
 
-    /// The text of this name.
+    /// Returns the translated message with this id.
     pub fn tr(&self, id: &str) -> String {
         self.texts.get(id)
     }
 
-    /// Shows a line for a few seconds.
+    /// Shows a notice for a few seconds.
     pub fn tell(&mut self, paint: Paint, text: impl Into<String>) {
         // The notice is wrapped as one paragraph.
         let text = text.into().replace('\n', " ");
@@ -333,31 +344,32 @@ impl Ui {
     }
 }
 
-/// What Tab takes at an empty prompt.
+/// The suggestion at an empty prompt, which Tab accepts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Offer {
-    /// This line stands in the prompt then.
+    /// Insert this command.
     Line(String),
-    /// This is done.
+    /// Perform this action.
     Do(Verb),
-    /// Nothing: the text of this name says what one waits for.
+    /// Do nothing. The message with this id gives the reason.
     Wait(&'static str),
 }
 
-/// What can matter more than a question.
+/// Feedback that takes priority over the open question.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Matter {
-    /// How the question with this id stands, which was answered or came out.
+    /// The result of answering the question with this id.
     Answer(String),
     /// Why the check failed.
     Reason,
     /// The last hint.
     Hint,
-    /// What became of the step while one was away.
+    /// A notice about what happened to the step while the lab was closed.
     Returned,
 }
 
-/// The digits that answer a question. Where its choices are numbers (`3`, `3 votes`) each is its own.
+/// Returns the digit for each choice of a question. If the choices start with distinct digits (`3`,
+/// `3 votes`), those are used.
 pub fn digits(question: &QuestionLine) -> Vec<char> {
     let number = |text: &str| {
         text.split(|c: char| !c.is_ascii_digit()).next().unwrap_or_default().parse::<char>().ok()

@@ -1,4 +1,5 @@
-//! A shared moment or lecture, looked at: the picture of any moment of it, without a world. It opens at the last one.
+//! Replays a shared moment file, a recorded lecture or a journal, without starting a world. The
+//! replay opens at the last moment.
 
 use std::io::{self, IsTerminal};
 use std::path::Path;
@@ -18,7 +19,7 @@ use super::run::hang_up_with_the_terminal;
 use super::screen_state::{Place, Ui};
 use super::terminal::{Answer, Heard, Screen, give_back};
 use super::theme::Paint;
-use super::update::LOOKS;
+use super::update::VIEW_ONLY;
 use super::{update, view};
 use crate::i18n::Message;
 use crate::lab::Course;
@@ -27,16 +28,16 @@ use crate::world::date::now;
 use crate::world::moment::{self, Moment};
 use crate::world::{Event, What, World, journal};
 
-/// What was shared, and where one is in it.
+/// A loaded recording and the position in it.
 pub struct Replay {
     pub ui: Ui,
-    /// The world at the end.
+    /// The world at the end of the recording.
     pub world: World,
     typed: Vec<Arc<Event>>,
 }
 
 impl Replay {
-    /// What a file holds; one that is damaged says so.
+    /// Loads a moment file or a journal folder. Shows a notice if part of the file is damaged.
     pub fn open(file: &Path, mut ui: Ui) -> io::Result<Self> {
         let Moment { start: mut world, events, whole } =
             if file.is_dir() { read_journal(file)? } else { moment::read(file)? };
@@ -58,14 +59,14 @@ impl Replay {
         Ok(replay)
     }
 
-    /// A key; whether one stays.
+    /// Handles a key. Returns false if the user quit.
     pub fn key(&mut self, key: KeyEvent) -> bool {
         let ends = key.code == KeyCode::Char('c') && key.modifiers.contains(KeyModifiers::CONTROL);
         if ends || matches!(key.code, KeyCode::Char('q') | KeyCode::Esc) {
             return self.ui.page.take().is_some();
         }
         let plays = |verb: &Verb| matches!(verb, Verb::Time | Verb::Decisive | Verb::Freeze);
-        if find(Where::Menu, key).is_some_and(|verb| plays(&verb) || LOOKS.contains(&verb)) {
+        if find(Where::Menu, key).is_some_and(|verb| plays(&verb) || VIEW_ONLY.contains(&verb)) {
             if key.code == KeyCode::Char(' ')
                 && self.ui.moment.as_ref().is_some_and(|at| at.seq == self.world.seq)
             {
@@ -77,16 +78,16 @@ impl Replay {
         true
     }
 
-    /// Something comes in; nothing is asked of anybody.
+    /// Applies an action and discards its effects.
     pub fn act(&mut self, action: Action) {
         update(&mut self.ui, &self.world, action);
         self.ui.lent = false;
-        // There is no now behind the last moment.
+        // A replay has no present, so stay at the last moment.
         self.ui.moment = self.ui.moment.take().or_else(|| self.ui.past.last());
         self.shell();
     }
 
-    /// What was typed by then stands in the shell.
+    /// Fills the shell pane with the commands that had run by the displayed moment.
     fn shell(&mut self) {
         let (area, then) =
             (self.ui.layout(&self.world).shell, self.ui.moment.as_ref().map(|moment| moment.seq));
@@ -103,7 +104,7 @@ impl Replay {
     }
 }
 
-/// Plays a recording on the terminal until the person leaves.
+/// Replays a recording on the terminal until the user quits.
 pub fn run(file: &Path) -> io::Result<()> {
     let settings = Settings::load();
     let size = crossterm::terminal::size().unwrap_or_default();
@@ -112,7 +113,7 @@ pub fn run(file: &Path) -> io::Result<()> {
     if !io::stdout().is_terminal() {
         return Err(io::Error::other(Message::new("screen-needs-terminal")));
     }
-    // What the lab is called, where one has it.
+    // Use the lab's title if the lab is installed.
     let labs = Course::of_environment().map(|course| course.labs).unwrap_or_default();
     let lab = labs.into_iter().find(|lab| replay.ui.place == Place::Lab(lab.id.clone()));
     replay.ui.cards = lab.into_iter().map(|lab| Card { lab, done: 0 }).collect();

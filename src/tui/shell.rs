@@ -1,6 +1,8 @@
-//! The terminal of the shell pane: what the shell wrote, as cells; what was typed, as bytes. The PTY itself is the driver's.
+//! The terminal emulator of the shell pane. It turns the shell's output into cells and keys into
+//! bytes. The driver owns the PTY itself.
 //!
-//! The shell is bash with a start file of ours ([`words`]), whose prompt tells where typing begins and what came of a line.
+//! The shell is bash with a custom start file (see [`words`]). Its prompt marks where input begins
+//! and reports the result of each command.
 
 mod full_width;
 mod marks;
@@ -17,22 +19,24 @@ use marks::{Marks, Piece};
 
 /// The shell's start file.
 const START: &str = include_str!("../../assets/lab.bashrc");
-/// Starts bash with it, over a descriptor, for inside a world there is no place for a file that nobody sees. A machine
-/// without bash has its own shell, and a prompt that tells nothing.
+/// Starts bash and passes it the start file through a descriptor, because any file inside a world
+/// would be visible to the user. Without bash, falls back to another shell, whose prompt has no
+/// marks.
 const LAUNCH: &str = "export TERRARIUM_LANGUAGE=$2; cd \"${1:-.}\" 2>/dev/null; if command -v bash >/dev/null; then exec bash --rcfile /proc/self/fd/9 -i 9<<END\n$0\nEND\nfi; exec \"${SHELL:-/bin/sh}\"";
 
-/// Where the person's locale was never made, or is not set, Chinese can be read and typed all the same.
+/// A shell command that selects a UTF-8 locale if the user's locale is missing or unset, so that
+/// Chinese can be read and typed.
 pub const UTF_8: &str = "[ \"$(locale charmap 2>/dev/null)\" = UTF-8 ] || export LC_ALL=C.UTF-8; ";
 
-/// The words that start the lab's shell, behind those that lead into the world: in the folder where it stood last, if it did, and for
-/// the screen's `language`.
+/// Returns the command that starts the lab's shell in `folder` (if not empty), with messages in
+/// `language`. It follows the prefix that enters the world.
 pub fn words(folder: &str, language: &str) -> [OsString; 6] {
     ["sh", "-c", &(UTF_8.to_owned() + LAUNCH), START, folder, language].map(OsString::from)
 }
 
-/// How long the echo of a key may take, in microseconds.
+/// The maximum expected delay before a key is echoed, in microseconds.
 const ECHO: u64 = 300_000;
-/// Lines that are kept after they scrolled away.
+/// The number of lines of scrollback.
 const SCROLLBACK: usize = 2000;
 
 /// The shell's terminal.
@@ -40,20 +44,22 @@ const SCROLLBACK: usize = 2000;
 pub struct Shell {
     parser: Option<vt100::Parser<Answers>>,
     marks: Marks,
-    /// Where the prompt ends: the line, counted from the first that scrolled away, and the column.
+    /// The end of the prompt: its line (counted from the start of the scrollback) and column.
     prompt: Option<(usize, u16)>,
     /// The line of the last command, counted in the same way.
     command: usize,
-    /// Whether something was typed that the shell has not answered yet.
+    /// Whether input has been sent since the shell last wrote anything.
     unheard: bool,
-    /// Whether something was typed into this line; what other programs write at the prompt is not.
+    /// Whether the user has typed into the current line. Output from background programs does not
+    /// count.
     touched: bool,
-    /// When the last key of a line was typed, wall time in microseconds; 0 after its end.
+    /// The wall time of the last key in the current line, in microseconds, or 0 once the line is
+    /// entered.
     typed: u64,
     ended: bool,
 }
 
-/// What a terminal answers when it is asked who and where it is.
+/// Collects the terminal's replies to queries for its status, type and cursor position.
 #[derive(Default)]
 struct Answers(Vec<u8>);
 
@@ -79,22 +85,22 @@ impl vt100::Callbacks for Answers {
 }
 
 impl Shell {
-    /// The cells; none before the shell was started.
+    /// Returns the cells, or `None` before the shell has started.
     pub fn screen(&self) -> Option<&vt100::Screen> {
         self.parser.as_ref().map(vt100::Parser::screen)
     }
 
-    /// Whether the shell has ended.
+    /// Returns whether the shell has exited.
     pub fn ended(&self) -> bool {
         self.ended
     }
 
-    /// Columns and rows; zeros before it was started.
+    /// Returns the columns and rows, or zeros before the shell has started.
     pub fn size(&self) -> (u16, u16) {
         self.screen().map_or((0, 0), |s| (s.size().1.get(), s.size().0.get()))
     }
 
-    /// Gives the terminal this size, and a shell if there is none. Tells whether that was news.
+    /// Creates or resizes the terminal. Returns true if the size changed.
     pub fn fit(&mut self, columns: u16, rows: u16) -> bool {
         let (Some(c), Some(r)) = (NonZeroU16::new(columns), NonZeroU16::new(rows)) else {
             return false;
@@ -112,7 +118,8 @@ impl Shell {
         true
     }
 
-    /// The shell wrote this by `now`. Gives what the terminal answers, and the lines that have ended.
+    /// Processes output from the shell. Returns the terminal's replies and the commands that have
+    /// finished.
     pub fn wrote(&mut self, bytes: &[u8], now: u64) -> (Vec<u8>, Vec<What>) {
         let Some(parser) = &mut self.parser else { return Default::default() };
         self.unheard = false;
@@ -138,13 +145,14 @@ impl Shell {
         (std::mem::take(&mut parser.callbacks_mut().0), typed)
     }
 
-    /// Whether a program has the whole terminal (vim, less, top): every key is its own.
+    /// Returns whether a full-screen program (vim, less, top) is running. Such a program gets every
+    /// key.
     pub fn is_whole_screen(&self) -> bool {
         self.screen().is_some_and(vt100::Screen::alternate_screen)
     }
 
-    /// What stands in the prompt up to the cursor; none while something runs, in a shell whose prompt tells nothing, and
-    /// where more follows behind the cursor.
+    /// Returns the input between the prompt and the cursor. Returns `None` while a command runs, if
+    /// the prompt has no marks, or if there is text after the cursor.
     pub fn prompt(&self) -> Option<String> {
         let (screen, (line, column)) = (self.screen()?, self.prompt?);
         if self.ended || self.is_whole_screen() {
@@ -160,12 +168,13 @@ impl Shell {
             .then(|| screen.contents_between(row, column, now.0, now.1))
     }
 
-    /// Whether a program runs in it.
+    /// Returns whether a command is running.
     pub fn runs(&self) -> bool {
         self.prompt.is_none() && self.screen().is_some_and(|screen| !screen.contents().is_empty())
     }
 
-    /// Whether what runs is another shell, at its own prompt: on a server, in a container.
+    /// Returns whether the running command is another shell at its prompt, on a server or in a
+    /// container.
     pub fn is_another(&self) -> bool {
         let at_prompt = |screen: &vt100::Screen| {
             let (row, column) = screen.cursor_position();
@@ -176,30 +185,31 @@ impl Shell {
         self.runs() && !self.is_whole_screen() && self.screen().is_some_and(at_prompt)
     }
 
-    /// Whether nothing stands in the prompt, as far as one sees.
+    /// Returns whether the shell appears to be at an empty prompt.
     pub fn is_at_prompt(&self) -> bool {
         !self.unheard && self.prompt().is_some_and(|typed| typed.is_empty())
     }
 
-    /// Whether a key at this moment begins a line. Who types fast is ahead of the echo, and what came since may have been
-    /// something else. A shell that has not written anything yet is about to have a prompt.
+    /// Returns whether a key pressed now would start a line. This is false shortly after another
+    /// key, because a fast typist is ahead of the echo and other output can be mistaken for it. It
+    /// is true before the first prompt appears.
     pub fn begins(&self, now: u64) -> bool {
         let starts =
             !self.touched && self.screen().is_some_and(|screen| screen.contents().is_empty());
         (starts || self.is_at_prompt()) && now >= self.typed + ECHO
     }
 
-    /// The shell has ended.
+    /// Records that the shell has exited.
     pub fn end(&mut self) {
         self.ended = true;
     }
 
-    /// Forgets everything; the next fit starts anew.
+    /// Clears the terminal. The next call of [`Shell::fit`] starts a new shell.
     pub fn reset(&mut self) {
         *self = Self::default();
     }
 
-    /// Shows what scrolled away, so many lines up (or down, if negative).
+    /// Scrolls up by this number of lines, or down if it is negative.
     pub fn scroll(&mut self, lines: isize) {
         if let Some(parser) = &mut self.parser {
             let at = parser.screen().scrollback().saturating_add_signed(lines).min(SCROLLBACK);
@@ -207,12 +217,12 @@ impl Shell {
         }
     }
 
-    /// How many lines of the last command, and what came first of it, scrolled away.
+    /// Returns how many lines of the last command and its output have scrolled out of view.
     pub fn gone(&self) -> usize {
         self.screen().map_or(0, vt100::Screen::scrollback_len).saturating_sub(self.command)
     }
 
-    /// The bytes that a terminal sends for a key; what scrolled away is left.
+    /// Returns the bytes to send for a key, and scrolls to the bottom.
     pub fn typed(&mut self, key: KeyEvent, now: u64) -> Vec<u8> {
         self.scroll(isize::MIN);
         (self.unheard, self.touched) = (true, true);
@@ -222,14 +232,14 @@ impl Shell {
         encode(key, self.screen().is_some_and(vt100::Screen::application_cursor))
     }
 
-    /// The bytes for a line that is put into the prompt.
+    /// Returns the bytes that insert `line` at the prompt.
     pub fn takes(&mut self, line: &str) -> Vec<u8> {
         self.scroll(isize::MIN);
         (self.unheard, self.touched) = (true, true);
         line.into()
     }
 
-    /// The bytes for pasted text.
+    /// Returns the bytes to send for pasted text.
     pub fn pasted(&mut self, text: &str) -> Vec<u8> {
         (self.unheard, self.touched) = (true, true);
         if self.screen().is_some_and(vt100::Screen::bracketed_paste) {
@@ -240,7 +250,7 @@ impl Shell {
     }
 }
 
-/// A key as xterm sends it.
+/// Encodes a key as xterm does.
 fn encode(key: KeyEvent, application: bool) -> Vec<u8> {
     let control = key.modifiers.contains(KeyModifiers::CONTROL);
     let bytes = match key.code {
@@ -277,7 +287,7 @@ fn function(n: u8) -> Vec<u8> {
     }
 }
 
-/// Arrows and their neighbours, with modifiers as xterm counts them.
+/// Encodes cursor and editing keys, with xterm's modifier codes.
 fn special(code: KeyCode, modifiers: KeyModifiers, application: bool) -> Vec<u8> {
     let held = |m, n: u8| if modifiers.contains(m) { n } else { 0 };
     let modifier = 1
@@ -317,9 +327,8 @@ mod tests {
         encode(KeyEvent::new(code, modifiers), false)
     }
 
-    /// Keys reach a program as xterm would send them.
     #[test]
-    fn keys_are_xterms() {
+    fn keys_are_encoded_like_xterm() {
         assert_eq!(bytes(KeyCode::Char('c'), KeyModifiers::CONTROL), [3]);
         assert_eq!(bytes(KeyCode::Char('中'), KeyModifiers::NONE), "中".as_bytes());
         assert_eq!(bytes(KeyCode::Char('b'), KeyModifiers::ALT), [0x1b, b'b']);
@@ -327,9 +336,8 @@ mod tests {
         assert_eq!(bytes(KeyCode::F(5), KeyModifiers::NONE), b"\x1b[15~");
     }
 
-    /// A program that asks where the cursor is gets its answer.
     #[test]
-    fn the_terminal_answers() {
+    fn a_cursor_position_query_is_answered() {
         let mut shell = Shell::default();
         assert!(shell.fit(20, 5));
         assert_eq!(shell.wrote("中文\x1b[6n".as_bytes(), 0).0, b"\x1b[1;5R");

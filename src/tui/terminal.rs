@@ -1,4 +1,4 @@
-//! The person's terminal: taken, and always given back. On a return, a panic, a signal and a stop it is as it was.
+//! Controls the user's terminal, and restores it on exit, panic, signal and suspend.
 
 use std::io::{self, Write, stdout};
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
@@ -23,35 +23,37 @@ use ratatui::{Frame, Terminal};
 use super::asciicast::Out;
 use super::width::columns;
 
-/// Whether the terminal is ours at the moment.
+/// Whether the terminal is currently in raw mode on the alternate screen.
 static TAKEN: AtomicBool = AtomicBool::new(false);
 
-/// The terminal, taken. Dropping it gives it back.
+/// The terminal while the screen controls it. Dropping this restores it.
 pub struct Screen {
-    /// What is drawn on.
+    /// The drawing surface.
     pub terminal: Terminal<CrosstermBackend<Out>>,
-    /// What the drawings go through.
+    /// The output stream, which may also be recorded.
     pub out: Out,
 }
 
 impl Screen {
-    /// Takes the terminal, and sees to it that a panic of this thread gives it back before it speaks. What a panic of
-    /// another thread says is given to `told`, for it must not be written across the screen.
-    pub fn take(out: Out, told: impl Fn(String) + Send + Sync + 'static) -> io::Result<Self> {
+    /// Takes control of the terminal and installs a panic hook. A panic on this thread restores the
+    /// terminal before printing. A panic on another thread is passed to `on_panic`, because
+    /// printing it would corrupt the screen.
+    pub fn take(out: Out, on_panic: impl Fn(String) + Send + Sync + 'static) -> io::Result<Self> {
         let (main, before) = (std::thread::current().id(), std::panic::take_hook());
         std::panic::set_hook(Box::new(move |panic| {
             if std::thread::current().id() == main {
                 give_back();
                 before(panic);
             } else {
-                told(panic.to_string().replace('\n', " "));
+                on_panic(panic.to_string().replace('\n', " "));
             }
         }));
         take()?;
         Ok(Self { terminal: Terminal::new(CrosstermBackend::new(out.clone()))?, out })
     }
 
-    /// Draws a frame, all of it at once where the terminal can, and with no cursor running through it.
+    /// Draws a frame with the cursor hidden, as one synchronised update if the terminal supports
+    /// that.
     pub fn draw(&mut self, view: impl FnOnce(&mut Frame<'_>)) -> io::Result<()> {
         queue!(self.out, BeginSynchronizedUpdate, Hide)?;
         self.terminal.draw(|frame| {
@@ -61,27 +63,28 @@ impl Screen {
         execute!(self.out, EndSynchronizedUpdate)
     }
 
-    /// Gives the terminal back, stops the whole process group as Ctrl-Z would, and takes it again on `fg`.
+    /// Restores the terminal, stops the process group as Ctrl-Z would, and takes the terminal again
+    /// after `fg`.
     pub fn suspend(&mut self) -> io::Result<()> {
         self.lend(stop_group)
     }
 
-    /// Gives the terminal back for as long as `to` needs it.
+    /// Restores the terminal while `to` runs.
     pub fn lend(&mut self, to: impl FnOnce()) -> io::Result<()> {
         give_back();
         to();
         self.retake()
     }
 
-    /// Takes the terminal again, whatever happened to it, and forgets what was drawn.
+    /// Takes the terminal again, whatever state it is in, and forces a full redraw.
     pub fn retake(&mut self) -> io::Result<()> {
         TAKEN.store(false, SeqCst);
         take()?;
         self.forget()
     }
 
-    /// Forgets what was drawn: the next frame is drawn whole. (The library's own `clear` would ask the terminal where
-    /// its cursor is, and wait for the answer on the keyboard that the loop reads.)
+    /// Forces the next frame to be drawn in full. Ratatui's `clear` cannot be used: it queries the
+    /// cursor position and would compete with the event loop for the reply.
     pub fn forget(&mut self) -> io::Result<()> {
         execute!(self.out, Clear(ClearType::All))?;
         self.terminal = Terminal::new(CrosstermBackend::new(self.out.clone()))?;
@@ -89,8 +92,9 @@ impl Screen {
     }
 }
 
-/// Makes the second half of a wide letter unlike any cell, so that what stands there next is drawn: a terminal clears both halves when
-/// one is overwritten, and the library does not know it.
+/// Marks the second cell of each wide character, so that it differs from any later content and is
+/// redrawn. A terminal clears both cells when one is overwritten, but ratatui does not account for
+/// that.
 fn mark_halves(buffer: &mut Buffer) {
     for i in 1..buffer.content.len() {
         let before = buffer.content[i - 1].symbol();
@@ -106,28 +110,29 @@ impl Drop for Screen {
     }
 }
 
-/// Asks the terminal for the colour of its ground (OSC 11).
-const ASK_GROUND: &str = "\x1b]11;?\x1b\\";
+/// Queries the terminal's background colour (OSC 11).
+const QUERY_BACKGROUND: &str = "\x1b]11;?\x1b\\";
 
-/// The answer comes as keys (Alt-], `11;rgb:ffff/ffff/ffff`, Alt-\), at once, late or never; so nobody waits for it.
+/// Parses the reply to that query. It arrives as key presses (Alt-], `11;rgb:ffff/ffff/ffff`,
+/// Alt-\) and may be late or missing, so the screen never waits for it.
 #[derive(Debug, Default)]
 pub struct Answer {
     heard: Option<String>,
 }
 
-/// What a key is to the [`Answer`].
+/// The meaning of a key, as determined by [`Answer`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Heard {
-    /// A key of the person.
+    /// A key that the user pressed.
     Key,
-    /// A part of the answer.
+    /// A part of the reply.
     Part,
-    /// Its end: whether the ground is light.
+    /// The end of the reply, and whether the background is light.
     Light(bool),
 }
 
 impl Answer {
-    /// Looks at the next key.
+    /// Classifies the next key.
     pub fn hear(&mut self, key: KeyEvent) -> Heard {
         let alt = key.modifiers.contains(KeyModifiers::ALT);
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
@@ -164,12 +169,13 @@ impl Answer {
 fn take() -> io::Result<()> {
     if !TAKEN.swap(true, SeqCst) {
         terminal::enable_raw_mode()?;
-        execute!(stdout(), EnterAlternateScreen, EnableBracketedPaste, Print(ASK_GROUND))?;
+        execute!(stdout(), EnterAlternateScreen, EnableBracketedPaste, Print(QUERY_BACKGROUND))?;
     }
     Ok(())
 }
 
-/// Gives the terminal back; a second time does nothing. Errors are of no use here: the terminal may be gone.
+/// Restores the terminal if it is still taken. Errors are ignored, because the terminal may be
+/// gone.
 pub fn give_back() {
     if TAKEN.swap(false, SeqCst) {
         let _ = queue!(stdout(), DisableBracketedPaste, LeaveAlternateScreen, Show);
@@ -178,8 +184,8 @@ pub fn give_back() {
     }
 }
 
-/// Stops every process of our group, as the terminal's Ctrl-Z does; a shell waits for the whole group. Returns when it
-/// goes on, or at once where nobody could ever say so (an orphaned group).
+/// Stops the whole process group, as Ctrl-Z does, because the parent shell waits for all of it.
+/// Returns when the group is continued, or immediately if it is orphaned.
 fn stop_group() {
     let default = SigAction::new(SigHandler::SigDfl, SaFlags::empty(), SigSet::empty());
     // SAFETY: the default action and the action that was there before are both valid.
@@ -208,9 +214,9 @@ mod tests {
         keys.chain(end).map(|k| answer.hear(k)).collect()
     }
 
-    /// A terminal tells its ground in two or four digits a colour; nothing of the answer is taken for a key.
+    /// Terminals use two or four digits per channel. No part of the reply may be treated as a key.
     #[test]
-    fn the_terminal_tells_its_ground() {
+    fn the_background_colour_reply_is_parsed() {
         let mut answer = Answer::default();
         for (text, light) in [("11;rgb:ffff/ffff/dddd", true), ("11;rgb:1e/1e/1e", false)] {
             let heard = heard(&mut answer, text);
@@ -219,15 +225,15 @@ mod tests {
         }
     }
 
-    /// What a person types is not eaten, not even after Alt-].
     #[test]
-    fn keys_stay_keys() {
+    fn typing_after_alt_bracket_is_not_swallowed() {
         let mut answer = Answer::default();
         assert_eq!(answer.hear(KeyEvent::from(KeyCode::Char('1'))), Heard::Key);
         assert_eq!(heard(&mut answer, "quit")[1..], [Heard::Key; 5]);
     }
 
-    /// A wide letter comes one column nearer: the terminal clears the half that is left of the old one.
+    /// When a wide character moves one column to the left, the cell of its old right half is
+    /// redrawn.
     #[test]
     fn no_half_letter_is_left() {
         let [mut old, new] = ["a 是 b", "a是 b "].map(|line| Buffer::with_lines([line]));

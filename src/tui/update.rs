@@ -1,6 +1,6 @@
-//! What an action changes on the screen, and what it asks of the driver. No I/O, no clock.
+//! Applies an action to the state of the screen and returns its effects, without I/O or a clock.
 //!
-//! In a lab a key is the shell's ([`typing`]) unless Esc has lent the keyboard to the screen ([`menu`]).
+//! In a lab, keys go to the shell (`typing`) unless the prefix key Esc is active (`menu`).
 
 mod demo;
 mod menu;
@@ -16,7 +16,7 @@ use crate::lab::session::{Outcome, Phase, QuestionLine};
 use crate::lab::{Lang, View};
 use crate::world::{What, World};
 
-pub use menu::LOOKS;
+pub use menu::VIEW_ONLY;
 
 use super::action::{Action, Effect, Verb};
 use super::keys::{self, Where};
@@ -25,13 +25,14 @@ use super::screen_state::{Matter, Place, Ui, Whole};
 use super::shell::FullWidth;
 use super::theme::Paint;
 
-/// For how long the letters of a word belong together, in microseconds.
+/// The maximum time between two letters of one word, in microseconds.
 const WORD: u64 = 1_000_000;
 
-/// Changes the screen for one action. `world` is the picture with everything folded in.
+/// Applies one action and returns its effects. Any event in the action is already applied to
+/// `world`.
 pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
     let mut effects = vec![];
-    // These come often, and move nothing.
+    // Events and clock ticks are frequent, so skip the layout for them.
     let moves = !matches!(action, Action::Event(_) | Action::Time(_));
     match action {
         Action::Key(key) => effects = self::key(ui, world, key),
@@ -49,7 +50,7 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
                 playground.follow(world, &event);
             }
             let at = event.at;
-            if ui.past.see(world, event, is_set(ui)) {
+            if ui.past.see(world, event, is_preparing(ui)) {
                 time::linger(ui, world, at);
             }
         }
@@ -59,7 +60,7 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
         }
         Action::NoCards(why) => ui.no_cards = why,
         Action::Cards(cards) => {
-            // At first on the lab that was begun and is not done, or was done last.
+            // Initially select the last lab in progress, or else the last finished one.
             let begun =
                 cards.iter().rposition(|card| card.done > 0 && card.done < card.lab.steps.len());
             let begun = begun.or_else(|| cards.iter().rposition(|card| card.done > 0));
@@ -82,7 +83,7 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
         Action::Opened => {
             if let Place::Opening(lab) = &ui.place {
                 ui.playground = (lab == playground::ID).then(|| Playground::new(world));
-                // What was told of the list is not said in the lab.
+                // Clear any notice left over from the list.
                 (ui.place, ui.notice) = (Place::Lab(lab.clone()), None);
             }
         }
@@ -95,7 +96,7 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
             if !typed.is_empty() {
                 ui.unjudged = true;
                 demo::entered(ui);
-                // What gluster says first says most, and a hall cannot scroll.
+                // The start of gluster's output matters most, and an audience cannot scroll.
                 if ui.hall.is_some() && world.raft.nodes.is_empty() {
                     ui.shell.scroll(isize::try_from(ui.shell.gone()).unwrap_or(0));
                 }
@@ -109,20 +110,20 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
             effects.extend(typed.into_iter().map(Effect::Report));
         }
         Action::ShellEnded => ui.shell.end(),
-        Action::Busy(what) => menu::ask_again(ui, Verb::Back, &[("what", what.into())]),
+        Action::Busy(what) => menu::ask_to_confirm(ui, Verb::Back, &[("what", what.into())]),
     }
-    // A node is chosen for one action.
+    // A node stays selected for only one action.
     ui.node.take_if(|_| !ui.lent);
     effects.extend(moves.then(|| fit_shell(ui, world)).flatten());
     effects
 }
 
-/// Whether the stage of a step is being set: until then nobody else changes the world.
-fn is_set(ui: &Ui) -> bool {
+/// Returns whether a step is being prepared. The user may not change the world until that is done.
+fn is_preparing(ui: &Ui) -> bool {
     ui.lesson.as_ref().is_some_and(|lesson| lesson.phase == Phase::Preparing) && !ui.passed()
 }
 
-/// The shell's terminal follows its place; it is started when it first has one.
+/// Resizes the shell to fit its pane. This also starts the shell when its pane first appears.
 fn fit_shell(ui: &mut Ui, world: &World) -> Option<Effect> {
     if !matches!(ui.place, Place::Lab(_)) || ui.shell.ended() {
         return None;
@@ -132,19 +133,21 @@ fn fit_shell(ui: &mut Ui, world: &World) -> Option<Effect> {
 }
 
 fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
-    // Who writes Chinese has wide digits and question marks; no command begins with one.
+    // A Chinese input method produces full-width digits and question marks. No command starts with
+    // one, so treat them as ASCII.
     if let KeyCode::Char(c @ '！'..='～') = key.code
         && (ui.lent || ui.shell.begins(ui.now) || ui.place == Place::List)
     {
         key.code = KeyCode::Char(char::from_u32(c as u32 - 0xfee0).unwrap_or(c));
     }
-    if demo::darkens(ui, key) {
+    if demo::toggle_blank(ui, key) {
         return vec![];
     }
     let is_letter = matches!(key.code, KeyCode::Char('a'..='z')) && key.modifiers.is_empty();
     let begins = ui.lent && is_letter && !ui.shell.is_whole_screen();
     if begins && (ui.again.is_some() || menu::find(ui, key).is_none()) {
-        // A word that is meant for the shell: nothing of it is lost. Who has read what the first letter asked begins another.
+        // The user is typing a word for the shell, so replay its first letter too. After a pause,
+        // they have read the confirmation prompt and are starting a new word.
         (ui.lent, ui.page) = (false, None);
         let word = ui.again.take().filter(|(_, _, asked)| ui.now < asked + WORD);
         let first = word.map_or_else(String::new, |(verb, ..)| keys::key_of(Where::Menu, verb));
@@ -153,11 +156,12 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     }
     let left = ui.left.take().filter(|_| key.code == KeyCode::Char('y') && ui.shell.begins(ui.now));
     if left.is_some() {
-        // After Esc `y` asks why, whenever that is.
+        // `y` right after leaving the past asks about the moment that was displayed.
         (ui.moment, ui.lent) = (left, true);
     }
     if !ui.lent {
-        // Whoever does something sees what comes of it, and may ask why about what was seen.
+        // Any key returns to the present. Remember the displayed key moment, in case the user asks
+        // why.
         ui.decision =
             ui.moment.take().and_then(|moment| ui.past.decided(&moment).map(|event| event.seq));
         ui.plays = None;
@@ -173,7 +177,7 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     }
 }
 
-/// A key of the list of labs, and of a lab that is being opened.
+/// Handles a key in the list of labs, or while a lab is opening.
 fn in_list(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     let last = ui.cards.len();
     match verb {
@@ -209,8 +213,7 @@ fn in_list(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     vec![]
 }
 
-/// The world could not be opened, has ended, or was left: the list again with nothing of the lab left over, and with the
-/// reason if there is one to tell.
+/// Returns to the list, clears all state of the lab, and shows `why` unless it is empty.
 fn closed(ui: &mut Ui, why: &str) {
     if ui.place == Place::List {
         return;
@@ -225,7 +228,8 @@ fn closed(ui: &mut Ui, why: &str) {
     }
 }
 
-/// The lesson went on. A new step, and what it meant once it is passed, begin at the top; the outcome of a check is told.
+/// Applies a new view of the lab. Scrolls to the top for a new step or a debrief, and reports the
+/// result of a check.
 fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
     let lang = ui.texts.lang();
     let Some(old) = ui.lesson.replace(Arc::clone(&new)) else {
@@ -246,7 +250,7 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
         ui.notice = None;
         return;
     }
-    let news = if tried(&new) > tried(&old) {
+    let news = if attempts(&new) > attempts(&old) {
         let passed = new.phase == Phase::Passed;
         let (paint, id) = match new.state(new.at) {
             _ if !passed => {
@@ -256,14 +260,14 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
             _ => (Paint::Good, "check-passed"),
         };
         if ui.hall.is_none() {
-            // The reason stands in the guide.
+            // Leave any zoom, because the guide shows the reason.
             ui.whole = Whole::None;
             let text = ui.tr(id);
             ui.tell(paint, text);
         }
         (!passed).then_some(Matter::Reason)
     } else if old.returned(lang).is_none() && new.returned(lang).is_some() {
-        // The answers come back with the step.
+        // Check this first: restored answers would otherwise look like new ones.
         Some(Matter::Returned)
     } else if new.mistake(lang).is_some_and(|said| old.mistake(lang) != Some(said)) {
         Some(Matter::Reason)
@@ -282,7 +286,8 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
     (ui.matter, ui.guide_scroll) = (news, 0);
 }
 
-/// The question that was just answered, or else one that has just come out as it was answered.
+/// Returns the id of the question that was just answered, or else of one whose answer was just
+/// confirmed.
 fn answered(old: &View, new: &View, lang: Lang) -> Option<String> {
     let old = said(old, lang);
     let is_old = |(id, chosen, _): &(String, String, bool)| {
@@ -295,18 +300,19 @@ fn answered(old: &View, new: &View, lang: Lang) -> Option<String> {
         .map(|said| said.0)
 }
 
-/// The questions that are answered, with the answer, and whether it came out so.
+/// Returns the id and the choice of each answered question, and whether the answer is confirmed.
 fn said(view: &View, lang: Lang) -> Vec<(String, String, bool)> {
     let said = |q: QuestionLine| Some((q.id, q.chosen?, matches!(q.outcome, Outcome::AsSaid(_))));
     view.questions(lang).into_iter().filter_map(said).collect()
 }
 
-/// How often the step was checked: that may be over before the screen has heard that it began.
-fn tried(view: &View) -> u32 {
+/// Returns how often the step has been checked. The phase is not enough, because a check can finish
+/// between two views.
+fn attempts(view: &View) -> u32 {
     view.record.steps.get(&view.step().id).map_or(0, |record| record.attempts)
 }
 
-/// How many of the step's commands the person has typed.
+/// Returns how many of the step's commands the user has run.
 fn typed(view: &View) -> usize {
     view.record.steps.get(&view.step().id).map_or(0, |record| record.typed.len())
 }

@@ -1,4 +1,4 @@
-//! One frame, from the world and what the person looks at. Nothing else is read, and nothing is changed.
+//! Draws one frame from the world and the state of the screen, without side effects.
 
 mod list;
 
@@ -32,7 +32,7 @@ pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
         return small(&scene, area, frame.buffer_mut());
     }
     if (area.width, area.height) != ui.size {
-        // Resized this very moment; the news is on its way, and with it the next frame.
+        // The terminal was just resized. The resize event will trigger another frame.
         return;
     }
     let (layout, buffer) = (ui.layout(world), frame.buffer_mut());
@@ -53,7 +53,8 @@ pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
                 guide::view(&scene, layout.guide, buffer);
             }
             layout.panes.iter().for_each(|(pane, area)| (pane.pane().draw)(&scene, *area, buffer));
-            // Who has gone back sees what came then; a picture that lingers does not tell it.
+            // After a rewind the timeline includes later events. During automatic slow motion it
+            // must not reveal them.
             let world = if scene.past { world } else { scene.world };
             picture::eras(&Scene { world, ..scene }, layout.eras, buffer);
             shell::view(&scene, layout.shell, buffer);
@@ -73,12 +74,13 @@ pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
         && !ui.replay
         && !matches!(ui.page, Some(Page::Signs | Page::Keys));
     if let Some(at) = shell::cursor(ui, layout.shell).filter(|_| lab) {
-        // Also for input methods.
+        // Input methods also use the cursor position.
         frame.set_cursor_position(at);
     }
 }
 
-/// Some terminals give characters of ambiguous width two columns: what follows them is placed anew, and drawn anew whenever they are.
+/// Repositions the cursor after each character of ambiguous width and redraws the next cell,
+/// because some terminals give such characters two columns.
 fn place(buffer: &mut Buffer) {
     for i in 0..buffer.content.len() {
         let symbol = buffer.content[i].symbol();
@@ -95,7 +97,7 @@ fn place(buffer: &mut Buffer) {
     }
 }
 
-/// The terminal is too small: one legible line.
+/// Draws a one-line message for a terminal that is too small.
 fn small(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let size = format!("{}x{}", area.width, area.height);
     let text = scene.ui.texts.with("too-small", &[("size", size.into())]);
@@ -106,7 +108,7 @@ fn small(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     put(buffer, area, area.x, area.y + area.height / 2, short, scene.of(Paint::Bright));
 }
 
-/// First row: the lab, how far it is, and how the world's clocks run.
+/// Draws the top row: the title, the progress and the clock speed.
 fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let (ui, lab) = (scene.ui, matches!(scene.ui.place, Place::Lab(_)));
     let right = if lab { clock(scene) } else { ui.texts.name().to_owned() };
@@ -119,9 +121,9 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         (_, Some(card)) => card.lab.title.get(ui.texts.lang()).to_owned(),
     };
     let steps = ui.lesson.as_ref().map_or(0, |lesson| lesson.lab.steps.len());
-    let room = usize::from(area.width).saturating_sub(columns(&right) + steps + 8);
+    let space = usize::from(area.width).saturating_sub(columns(&right) + steps + 8);
     let mut x =
-        put(buffer, area, area.x + 1, area.y, &clip(&title, room), scene.of(Paint::Bright)) + 3;
+        put(buffer, area, area.x + 1, area.y, &clip(&title, space), scene.of(Paint::Bright)) + 3;
     let end = area.right().saturating_sub(u16::try_from(columns(&right)).unwrap_or(0) + 1);
     if let Some(playground) = ui.playground {
         let tabs = Rect { width: end.saturating_sub(area.x + 1), ..area };
@@ -131,8 +133,8 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
             x = put(buffer, tabs, x, area.y, &format!(" {} ", scene.tr(name)), style);
         }
     }
-    // Where there is little room the marks stand close.
-    let air = u16::from(usize::from(end.saturating_sub(x)) > 2 * steps + 3);
+    // Drop the spaces between the step marks if the row is crowded.
+    let padding = u16::from(usize::from(end.saturating_sub(x)) > 2 * steps + 3);
     let marks = ui
         .lesson
         .iter()
@@ -151,7 +153,7 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
             _ if was_passed => ("✓".into(), scene.of(Paint::Dim)),
             _ => ("⋅".into(), scene.of(Paint::Dim)),
         };
-        x = put(buffer, area, x, area.y, &text, style) + air;
+        x = put(buffer, area, x, area.y, &text, style) + padding;
     }
     put(
         buffer,
@@ -175,7 +177,7 @@ fn clock(scene: &Scene<'_>) -> String {
     scene.ui.texts.with("clock-slow", &[("n", slower.into())])
 }
 
-/// The lab is being opened.
+/// Draws the message that is shown while a lab opens.
 fn opening(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
     let text = scene.tr("opening");
     let x = layout.body.width.saturating_sub(u16::try_from(columns(&text)).unwrap_or(0)) / 2;

@@ -7,7 +7,7 @@ use crate::diagram::request;
 use crate::world::World;
 
 impl Ui {
-    /// The wall time at which the screen must be drawn again though nothing happened, if it must.
+    /// Returns the wall time at which the screen must be redrawn even without input, if any.
     pub fn wakes(&self, world: &World) -> Option<u64> {
         let lab = matches!(self.place, Place::Lab(_));
         let seen = lab && self.layout(world).panes.iter().any(|p| p.0 == PaneId::Cluster);

@@ -1,34 +1,37 @@
-//! The eras of storage, for the timeline: how many copies a volume had, and which branches were a union.
+//! The history of storage, for the timeline: how many replicas of a volume were up, and which
+//! branches a union had.
 
 use serde::{Deserialize, Serialize};
 
-/// How many are remembered, and how long one lasts at least, in microseconds: what is shorter was on the way to the next.
+/// The maximum number of periods kept, and the minimum length of one in microseconds. A shorter
+/// period is a transition and is merged into the next.
 const MOST: usize = 100;
 const LEAST: u64 = 1_000_000;
 
-/// A time in which storage was the same.
+/// A period in which the storage did not change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StorageEra {
-    /// When it began, wall time in microseconds.
+    /// The wall time at which it began, in microseconds.
     pub from: u64,
     pub of: Storage,
-    /// Files of which a copy waits to be healed.
+    /// The number of files that need healing.
     pub behind: usize,
 }
 
-/// What there was.
+/// The state of the storage during a period.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Storage {
-    /// No volume that is started, and no union.
+    /// There was no started volume and no union.
     Nothing,
-    /// So many bricks ran, of the replica set that had lost most; of all, where nothing is replicated.
+    /// `up` of `all` bricks were running in the worst replica set, or in the whole volume if it is
+    /// not replicated.
     Volume { name: String, up: usize, all: usize, replicated: bool },
     /// The paths and permissions of the branches, topmost first.
     Union(Vec<(String, String)>),
 }
 
-/// From `at` on it is so: the last era goes on, or another begins.
+/// Records the state at time `at`, extending the last period or starting a new one.
 pub fn note(eras: &mut Vec<StorageEra>, at: u64, of: Storage, behind: usize) {
     let from =
         eras.pop_if(|last| at < last.from.saturating_add(LEAST)).map_or(at, |last| last.from);

@@ -1,5 +1,5 @@
-//! The built program on a real terminal: it starts, takes keys, survives any size, and gives the terminal back whatever
-//! ends it.
+//! Runs the built program on a real terminal. It must start, accept keys, survive any size, and
+//! restore the terminal however it ends.
 
 mod session;
 mod world;
@@ -7,16 +7,14 @@ mod world;
 use nix::sys::signal::Signal;
 use session::{CTRL_Z, LEADER, Session};
 
-/// The list comes up, the language turns, and `q` ends it with the terminal as it was.
 #[test]
-fn it_starts_and_leaves() {
+fn it_starts_switches_language_and_quits() {
     let mut session = Session::start(&["screen"]);
     session.sees("a distributed system under glass");
     session.types("L").sees("玻璃缸里的分布式系统");
     session.types("q").ends(0);
 }
 
-/// From a wall to one cell and back: the screen is still there, and whole.
 #[test]
 fn it_survives_any_size() {
     let mut session = Session::start(&["screen"]);
@@ -28,9 +26,9 @@ fn it_survives_any_size() {
     session.types(LEADER).types("q").sees("0/10").types("q").ends(0);
 }
 
-/// The shell is a real bash on a terminal of its place's size, and what is typed goes there from the first moment on.
+/// The shell is a real bash on a terminal of its pane's size, and accepts input immediately.
 #[test]
-fn the_shell_is_a_shell() {
+fn the_shell_pane_runs_bash() {
     let mut session = Session::start(&["screen"]);
     session.sees("0/10").types("\r").sees("server1:~# ");
     session.types("echo $((6 * 7)) columns\r").sees("42 columns");
@@ -38,18 +36,18 @@ fn the_shell_is_a_shell() {
     session.types(LEADER).types("q").sees("0/10").types("q").ends(0);
 }
 
-/// A signal that ends the program gives the terminal back too; the exit code names it.
+/// The exit code identifies the signal.
 #[test]
-fn signals_give_the_terminal_back() {
+fn signals_restore_the_terminal() {
     for signal in [Signal::SIGTERM, Signal::SIGHUP, Signal::SIGINT] {
         let mut session = Session::start(&["screen"]);
         session.sees("0/10").kill(signal).ends(128 + signal as u32);
     }
 }
 
-/// Ctrl-Z gives the terminal back to the shell that started it, and `fg` draws the screen anew.
+/// Ctrl-Z returns the terminal to the parent shell, and `fg` redraws the screen.
 #[test]
-fn it_can_be_stopped() {
+fn it_can_be_suspended() {
     let mut session = Session::shell();
     session.sees("$").types(&format!("{} screen\r", session::PROGRAM)).sees("under glass");
     session.types(CTRL_Z).sees("topped");

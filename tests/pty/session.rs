@@ -1,4 +1,4 @@
-//! A program on a terminal of our own, and what stands on it.
+//! Runs a program on a pseudo-terminal and reads its screen.
 
 use std::io::{Read, Write};
 use std::num::NonZeroU16;
@@ -12,14 +12,14 @@ use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system}
 
 /// The built program.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_terrarium");
-/// The key that lends the keyboard to the screen, also where Esc is a program's own: Ctrl-].
+/// Ctrl-], the prefix key that also works in full-screen programs.
 pub const LEADER: &str = "\u{1d}";
-/// The key that stops a program.
+/// The key that suspends a program.
 pub const CTRL_Z: &str = "\u{1a}";
-/// How long anything may take; a busy machine is slow.
+/// The time limit for any wait. It is generous because the host may be busy.
 const LIMIT: Duration = Duration::from_secs(120);
 
-/// What a terminal answers when it is asked where the cursor is.
+/// Collects the terminal's replies to cursor position queries.
 #[derive(Default)]
 struct Answers(String);
 
@@ -52,7 +52,7 @@ pub struct Session {
 }
 
 impl Session {
-    /// Starts the built program at 80x24, in English, with a state folder of its own.
+    /// Starts the built program at 80×24, in English, with its own state folder.
     pub fn start(args: &[&str]) -> Self {
         let mut command = CommandBuilder::new(PROGRAM);
         command.args(args);
@@ -67,7 +67,7 @@ impl Session {
     }
 
     fn run(mut command: CommandBuilder) -> Self {
-        // Root works below a folder that is closed to others.
+        // The program refuses to run as root in a folder that other users can access.
         let closed = std::os::unix::fs::PermissionsExt::from_mode(0o700);
         let state = tempfile::Builder::new().permissions(closed).tempdir().expect("a folder");
         for (name, value) in
@@ -96,7 +96,7 @@ impl Session {
         Self { master: pair.master, child, keys, out, screen, all: Vec::new(), before, state }
     }
 
-    /// What the program says when it is called beside this one.
+    /// Runs the program a second time with the same state folder, and returns its output.
     pub fn beside(&self, args: &[&str]) -> String {
         let output = std::process::Command::new(PROGRAM)
             .args(args)
@@ -105,7 +105,7 @@ impl Session {
         String::from_utf8(output.expect("the program starts").stdout).expect("text")
     }
 
-    /// Types.
+    /// Types text.
     pub fn types(&mut self, text: &str) -> &mut Self {
         self.keys
             .write_all(text.as_bytes())
@@ -114,10 +114,10 @@ impl Session {
         self
     }
 
-    /// Waits until this stands on the screen.
+    /// Waits until `text` is on the screen.
     pub fn sees(&mut self, text: &str) -> &mut Self {
         let deadline = Instant::now() + LIMIT;
-        while !self.stands(text) {
+        while !self.shows(text) {
             let left = deadline.saturating_duration_since(Instant::now());
             match self.out.recv_timeout(left) {
                 Ok(bytes) => self.takes(&bytes),
@@ -136,13 +136,13 @@ impl Session {
         self.types(&answers);
     }
 
-    fn stands(&self, text: &str) -> bool {
+    fn shows(&self, text: &str) -> bool {
         let contents = self.screen.screen().contents();
         let lines: Vec<&str> = contents.lines().map(str::trim_end).collect();
         lines.join("\n").contains(text)
     }
 
-    /// Gives the terminal another size.
+    /// Resizes the terminal.
     pub fn resize(&mut self, columns: u16, rows: u16) -> &mut Self {
         self.screen.set_size(nonzero(rows), nonzero(columns));
         self.master.resize(size(columns, rows)).expect("a terminal has any size");
@@ -161,7 +161,7 @@ impl Session {
         self
     }
 
-    /// Waits until the program ends with this code; the terminal must be as it was.
+    /// Waits for the program to exit with this code, and checks that it restored the terminal.
     pub fn ends(&mut self, code: u32) {
         let deadline = Instant::now() + LIMIT;
         let status = loop {
@@ -170,7 +170,7 @@ impl Session {
             }
             match self.child.try_wait().expect("our own child") {
                 Some(status) => {
-                    // What it wrote last; the end of the terminal comes behind it.
+                    // Read the remaining output, up to the end of the terminal.
                     while let Ok(bytes) = self.out.recv_timeout(Duration::from_secs(1)) {
                         self.takes(&bytes);
                     }

@@ -1,26 +1,28 @@
-//! The real thing on a terminal: `run` as a job of a shell, and the screen over a real world.
+//! End-to-end tests on a terminal: `terrarium run` as a shell job, and the screen with a real
+//! world.
 
 use nix::sys::signal::Signal;
 
 use crate::session::{CTRL_Z, LEADER, PROGRAM, Session};
 
-/// What a presenter's remote sends.
+/// PgDn, which a presentation remote sends.
 const NEXT: &str = "\x1b[6~";
 
-/// Presses the remote's key, as a hand does: what comes faster is a key that is held down.
+/// Presses PgDn after a pause, so that it does not count as auto-repeat.
 fn press_next(session: &mut Session) -> &mut Session {
     std::thread::sleep(std::time::Duration::from_millis(250));
     session.types(NEXT)
 }
 
-/// Goes to a folder of its own, for `run` refuses the home folder.
+/// Starts a shell in a private folder, because `run` does not share the home folder.
 fn shell_in_a_folder() -> Session {
     let mut session = Session::shell();
     session.sees("$").types("cd $XDG_STATE_HOME && mkdir -m 700 w && cd w && clear\r").sees("$");
     session
 }
 
-/// Ctrl-C reaches the command inside; its end is 128 and the signal, the shell has its terminal back, and its loop has ended.
+/// The exit code is 128 plus the signal, the outer shell gets its terminal back, and its loop
+/// stops.
 #[test]
 fn ctrl_c_reaches_the_command() {
     let mut session = shell_in_a_folder();
@@ -29,9 +31,8 @@ fn ctrl_c_reaches_the_command() {
     session.types("\u{3}").sees("\n$").types("echo code $?\r").sees("code 130");
 }
 
-/// Whose world dies under him is told that he is outside.
 #[test]
-fn the_end_of_a_world_is_told() {
+fn the_user_is_notified_when_the_world_dies() {
     let mut session = shell_in_a_folder();
     session
         .types(&format!("{PROGRAM} run\r"))
@@ -41,7 +42,7 @@ fn the_end_of_a_world_is_told() {
         .sees("\n$");
 }
 
-/// Ctrl-Z stops the whole job, so that the shell prompts; `fg` goes on with it.
+/// Ctrl-Z stops the whole job, so that the shell prompts, and `fg` resumes it.
 #[test]
 fn ctrl_z_and_fg() {
     let mut session = shell_in_a_folder();
@@ -64,9 +65,9 @@ fn ctrl_z_and_fg() {
         .sees("code 0");
 }
 
-/// However a command ends, the terminal is as it was: its settings, its first screen, its cursor.
+/// The terminal's settings, primary screen and cursor are restored however the command ends.
 #[test]
-fn the_terminal_is_given_back() {
+fn run_restores_the_terminal() {
     let screen = "stty raw -echo; printf '\\033[?1049h\\033[?2004h\\033[?25l'";
     Session::start(&["run", "--apart", "--", "sh", "-c", &format!("{screen}; kill -9 $$")])
         .ends(137);
@@ -74,9 +75,10 @@ fn the_terminal_is_given_back() {
     Session::start(&["run", "--apart", "--", "sh", "-c", &leaves]).ends(0);
 }
 
-/// Who is inside writes to the terminal, by any of its names, but cannot open it to others or keep it for himself.
+/// A program inside can write to the terminal by any of its names, but cannot change its owner or
+/// permissions.
 #[test]
-fn the_terminal_stays_ones_own() {
+fn the_terminal_cannot_be_given_to_other_users() {
     let mut session = shell_in_a_folder();
     let opens = "chmod 666 /proc/self/fd/0; chown 1 /proc/self/fd/0; echo said >/dev/tty; echo wrote >/dev/stderr";
     session
@@ -94,10 +96,10 @@ fn the_terminal_stays_ones_own() {
     ));
 }
 
-/// What the terminal answers to those inside is not taken for typed outside, and it has its own size again. (One
-/// that comes late is echoed before the prompt.)
+/// The terminal's replies to a program inside do not become input outside, and its size is
+/// restored. (A late reply is echoed before the prompt.)
 #[test]
-fn answers_stay_inside() {
+fn terminal_replies_do_not_leak_to_the_outer_shell() {
     let mut session = shell_in_a_folder();
     session.types(&format!(
         "clear; {PROGRAM} run -- sh -c 'printf \"\\033[6n\"; stty cols 50; echo as\"\"ked'\r"
@@ -105,15 +107,15 @@ fn answers_stay_inside() {
     session.sees("asked").sees("$").types("stty size\r").sees("\n24 80");
 }
 
-/// A name is read, and does nothing to the terminal.
 #[test]
-fn names_are_only_read() {
+fn escape_sequences_in_names_are_neutralised() {
     let mut session = shell_in_a_folder();
     let make = "cd /var/lib/lxc; d=$(printf \"a\\033[2Jb\"); mkdir \"$d\"; touch \"$d/config\"";
     session.types(&format!("clear; {PROGRAM} run -- sh -c '{make}; lxc-ls -1'\r")).sees("a[2Jb");
 }
 
-/// A shell inside is interactive: it has job control and its own prompt, and leaves the terminal to the outer one.
+/// A shell inside is interactive, with its own prompt and job control, and returns the terminal to
+/// the outer shell.
 #[test]
 fn a_shell_inside_has_job_control() {
     let mut session = shell_in_a_folder();
@@ -133,8 +135,8 @@ fn a_shell_inside_has_job_control() {
         .sees("code 9");
 }
 
-/// The screen opens a lab: the shell is inside the world, what is typed there is part of its story, who enters from a folder that is not
-/// inside is at its root, and what is left behind when the terminal is closed is nothing.
+/// The shell is inside the world, and its commands appear in the event list. `terrarium enter` from
+/// an unshared folder starts at the root. SIGHUP ends the program cleanly.
 #[test]
 fn the_screen_opens_a_real_world() {
     let mut session = Session::start(&[]);
@@ -148,9 +150,9 @@ fn the_screen_opens_a_real_world() {
     session.kill(Signal::SIGHUP).ends(128 + Signal::SIGHUP as u32);
 }
 
-/// A lab goes on where it was left: the world's disks, its nodes and the step.
+/// The world's disks, its nodes and the step are all restored.
 #[test]
-fn a_lab_goes_on_where_it_was() {
+fn a_lab_resumes_where_it_was_left() {
     let mut session = Session::start(&[]);
     session.sees("0/10").types("\r").sees("SET").sees("server1:~#");
     session
@@ -158,17 +160,17 @@ fn a_lab_goes_on_where_it_was() {
         .sees("OK")
         .types("touch ~/here; echo made\"\"it\r")
         .sees("madeit");
-    // The bar at the bottom is drawn last: the old shell is gone then.
+    // The bottom row is drawn last, so the old shell is gone by then.
     session.types(LEADER).types("q").sees("0/10").sees("report");
     session.types("\r").sees("leads term").sees("server1:~#");
     session.types("clear; lab client n2 GET kept; ls ~\r").sees("yes").sees("here");
     session.kill(Signal::SIGTERM).ends(128 + Signal::SIGTERM as u32);
 }
 
-/// A lecture: the presenter's key tells what came out of the question, types and runs the next command, and goes on to the next
-/// step; between two presses the shell is one's own. The recording shows the same, with a marker a step.
+/// The presenter's key reveals the answer, runs the next command and moves to the next step, and
+/// the shell is usable in between. The recording shows the same, with a marker for each step.
 #[test]
-fn a_lab_is_shown_to_a_hall() {
+fn a_lab_can_be_presented_and_recorded() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("lecture.cast");
     let mut session =
@@ -194,9 +196,8 @@ fn a_lab_is_shown_to_a_hall() {
     assert!(screen.screen().contents().contains("my own"), "{}", screen.screen().contents());
 }
 
-/// What was shared is looked at without a world.
 #[test]
-fn a_lecture_is_looked_at_again() {
+fn a_shared_lecture_can_be_replayed() {
     let mut session = shell_in_a_folder();
     session
         .types(&format!("{PROGRAM} demo election; echo le''ft\r"))
@@ -215,16 +216,17 @@ fn a_lecture_is_looked_at_again() {
     session.sees("play/pause").sees("# echo my own\nmy own").types("q").sees("$");
 }
 
-/// Begins a command on a machine that refuses namespaces: here that is one below such a limit.
+/// Starts a command in a user namespace that may not create further ones, which simulates a host
+/// without namespaces.
 fn where_namespaces_are_refused(session: &mut Session, command: &str) {
     let limit = "echo 0 > /proc/sys/user/max_user_namespaces";
     session.types(&format!("unshare -Ur sh -c '{limit}; exec {PROGRAM} {command}'\r"));
 }
 
-/// Where no world opens no lab does: nothing of it runs on the machine itself, unless the person asks for that by name. Then Raft
-/// labs do, two at a time too, and the others still do not.
+/// Without a sandbox no lab runs, unless the user passes `--loopback`. Then Raft labs run, even two
+/// at once, but the other labs still do not.
 #[test]
-fn without_a_world_there_is_no_lab() {
+fn labs_need_a_sandbox_unless_loopback_is_allowed() {
     let mut session = shell_in_a_folder();
     where_namespaces_are_refused(&mut session, "screen");
     session.sees("0/10").types("\r").sees("namespaces are unavailable").types("q").sees("$");

@@ -1,4 +1,4 @@
-//! A lab shown to a hall: what the last row reads, and the one key that goes on.
+//! Presentation mode: what the audience sees, and what the presenter's key does.
 
 use std::io::Write;
 use std::sync::Arc;
@@ -26,9 +26,8 @@ use terrarium::world::{What, World};
 use super::support::{Stage, drawn};
 use super::{LANGUAGES, moments, storage};
 
-/// Large names, the question, and nothing that is small.
 #[test]
-fn a_hall_reads() {
+fn presentation_mode_uses_large_names_and_no_small_text() {
     for language in LANGUAGES {
         let mut stage = Stage::moment(&moments::partition(), language, 100, 30);
         assert_snapshot!(language, stage.press("<esc>P").draw());
@@ -38,7 +37,7 @@ fn a_hall_reads() {
     let n5 = Theme::new("dark", Depth::Full).of(Paint::Way).fg;
     let squares = stage.buffer().content.iter().filter(|cell| Some(cell.bg) == n5).count();
     assert_eq!(squares, 2 * (9 + 11), "its name in squares of two cells");
-    // Without colours a leader's plate is lit, and its name dark.
+    // Without colours, a leader's box is in reverse video and its name is not.
     let mut stage = Stage::moment(&moments::partition(), "en", 100, 30);
     stage.ui.theme = Theme::new("dark", Depth::None);
     let buffer = stage.press("<esc>P").buffer();
@@ -51,24 +50,24 @@ fn a_hall_reads() {
     let role = row.iter().position(|cell| cell.symbol() == "L").expect("it is there");
     let name = &row[role - 16..role - 2];
     assert!(name.iter().any(is_lit) && !name.iter().all(is_lit), "{name:?}");
-    // Of many held messages the one that is let go next is lit.
+    // Among several held messages, the next one to be delivered is highlighted.
     let mut stage = Stage::moment(&moments::held("n1"), "en", 100, 30);
     stage.press("<esc>P").lesson(|view| {
         Arc::make_mut(&mut view.lab).steps[2].lines[0].line =
             "lab deliver --from n1 --to n3".into();
     });
     assert_eq!(stage.grounds("▮▮ SET bamboo 832"), [ground(Paint::Text)]);
-    assert!(!stage.draw().contains("▸n2"), "nobody reads so much from there");
+    assert!(!stage.draw().contains("▸n2"), "an audience cannot read message ids");
     let mut stage = Stage::storage(&storage::brick_down(), Picture::Volume, "en", 100, 30);
     assert_snapshot!("volume", stage.press("<esc>P").draw());
 }
 
-/// The colour of a ground.
+/// Returns the colour of a background.
 fn ground(paint: Paint) -> Color {
     Theme::new("dark", Depth::Full).on(Paint::Ink, paint).bg.expect("a colour")
 }
 
-/// The hall's third step, with a question open.
+/// Returns the third step in presentation mode, with a question open.
 fn hall() -> Stage {
     let mut stage = Stage::lab("en", 100, 30);
     stage.press("<esc>P").effects.clear();
@@ -76,7 +75,7 @@ fn hall() -> Stage {
     stage
 }
 
-/// What was typed after so many letters' time.
+/// Returns the text typed after this number of clock ticks.
 fn after(stage: &mut Stage, letters: usize) -> String {
     for _ in 0..letters {
         stage.act(Action::Time(stage.ui.now + 1_000_000));
@@ -84,10 +83,9 @@ fn after(stage: &mut Stage, letters: usize) -> String {
     stage.typed()
 }
 
-/// The presenter's key types the next command letter by letter, and Enter; pressed again, all that is left at once. Held down it is
-/// pressed once.
+/// A second press types the rest at once. Auto-repeat counts as one press.
 #[test]
-fn one_key_types() {
+fn the_presenter_key_types_the_next_command() {
     let mut stage = hall();
     stage.press("<pgdn><pgdn><pgdn>");
     assert_eq!(after(&mut stage, 5), "lab k");
@@ -99,9 +97,9 @@ fn one_key_types() {
     assert_eq!(after(&mut stage, 5), "");
 }
 
-/// A step that is shown is typed before one's eyes, after a moment to read what the command is for; no key comes between.
+/// Typing starts after a pause for reading, and the user's keys cannot interrupt it.
 #[test]
-fn a_shown_step_is_typed() {
+fn a_solution_is_typed_automatically() {
     let mut stage = Stage::lab("en", 100, 30);
     stage.lesson(|view| {
         view.phase = Phase::Showing;
@@ -118,7 +116,7 @@ fn a_shown_step_is_typed() {
     assert_eq!(stage.press("x").typed(), "x");
 }
 
-/// The lecturer reads what to say, what the key types, and what the questions come to; in the end, what it meant.
+/// The notes show the goal, the remaining commands and the answers, and finally the debrief.
 #[test]
 fn the_lecturer_has_notes() {
     let lab = Stage::lab("en", 80, 24).ui.cards[0].lab.clone();
@@ -143,12 +141,12 @@ fn the_lecturer_has_notes() {
     });
     assert_snapshot!("notes", all + &read(&progress));
     progress.note("kill", |record| record.typed = [1].into());
-    assert!(!read(&progress).contains("PgDn will type"), "what was left out is not made up for");
+    assert!(!read(&progress).contains("PgDn will type"), "skipped commands are not listed");
 }
 
-/// A picture that lingers does not tell who leads next; who has gone back sees it.
+/// Automatic slow motion hides the next leader; a manual rewind shows it.
 #[test]
-fn nobody_knows_what_comes() {
+fn slow_motion_does_not_reveal_later_events() {
     let mut stage = hall();
     stage.world = Default::default();
     stage.act(Action::Snapshot);
@@ -167,9 +165,10 @@ fn nobody_knows_what_comes() {
     assert!(knows(&stage));
 }
 
-/// What somebody shared opens at its last moment, and shows any other; what was typed by then stands in the shell.
+/// A replay opens at its last moment and can show any other, with the commands that had run by
+/// then.
 #[test]
-fn a_moment_is_looked_at() {
+fn a_moment_file_can_be_replayed() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let mut story = moments::partition();
     let typed = What::Typed {
@@ -189,7 +188,7 @@ fn a_moment_is_looked_at() {
     packed.finish().expect("written");
     let mut replay = Replay::open(file.path(), Stage::list("en", 120, 40).ui).expect("a moment");
     assert_eq!(replay.world.raft, story.world().raft);
-    assert!(replay.ui.hall.is_some(), "as the hall saw it");
+    assert!(replay.ui.hall.is_some(), "a replay uses presentation mode");
     let seen = |replay: &Replay| drawn(&replay.world, &replay.ui);
     let last = seen(&replay);
     assert!(
@@ -209,9 +208,9 @@ fn a_moment_is_looked_at() {
     assert!(!replay.key(KeyCode::Char('q').into()));
 }
 
-/// Whoever types something else has the shell, and the script waits; what a digit would answer does not look like a key then.
+/// Other input goes to the shell and pauses the script. The digits then stop looking like keys.
 #[test]
-fn one_can_improvise() {
+fn the_presenter_can_type_other_commands() {
     let mut stage = hall();
     assert_eq!(stage.grounds(" 1 "), [ground(Paint::Text)]);
     stage.press("<pgdn>");
@@ -219,13 +218,17 @@ fn one_can_improvise() {
     assert_eq!(stage.press("x").typed(), "x");
     assert_eq!(stage.grounds(" 1 "), [ground(Paint::Ground)]);
     assert_eq!(after(&mut stage, 3), "");
-    assert_eq!(stage.shell("labx").press(" y").typed(), " y", "in a line a blank is a blank");
+    assert_eq!(
+        stage.shell("labx").press(" y").typed(),
+        " y",
+        "within a line, Space goes to the shell"
+    );
 }
 
-/// What came out of a question is told by the next press, whether or not the hall answered; then the script goes on. What somebody undid
-/// since is put right first.
+/// The next press reveals the answer, whether or not the audience answered, and the script
+/// continues. Faults outside the script are repaired first.
 #[test]
-fn a_question_comes_out() {
+fn the_presenter_key_reveals_the_answer() {
     let mut stage = hall();
     let truth =
         Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
@@ -240,7 +243,7 @@ fn a_question_comes_out() {
     stage.world.raft.nodes.get_mut("n2").expect("it is there").alive = true;
     stage.effects.clear();
     let timer = [Effect::Lesson(Wish::Answer("notice".into(), "timer".into()))];
-    assert_eq!(stage.answered("told").press("2").effects, timer, "who is wrong thinks again");
+    assert_eq!(stage.answered("told").press("2").effects, timer, "a wrong answer can be changed");
     stage.effects.clear();
     assert_eq!(stage.press("<pgdn>").effects, timer);
     assert!(
@@ -250,16 +253,16 @@ fn a_question_comes_out() {
             .contains("✓ when their own timer runs out  Nobody tells them.")
     );
     stage.effects.clear();
-    assert_eq!(stage.press("2").effects, [], "an answer that is told is not given again");
+    assert_eq!(stage.press("2").effects, [], "a revealed answer cannot be changed");
     after(&mut stage, 1);
     stage.effects.clear();
     stage.press("<pgdn>");
     assert_eq!(after(&mut stage, 3), "tim");
 }
 
-/// Each question is asked before anything is done, or its answer would stand there first; then all look at the one that came out.
+/// All questions are asked before any command runs. Then the one whose answer is known is shown.
 #[test]
-fn one_question_after_the_other() {
+fn questions_are_asked_in_order() {
     let mut stage = hall();
     stage.lesson(|view| {
         let questions = Arc::make_mut(&mut Arc::make_mut(&mut view.lab).steps[2].predict);
@@ -286,9 +289,10 @@ fn one_question_after_the_other() {
     );
 }
 
-/// A command that waits in frozen time is ended, for nothing else could; and where time ran too early the step begins anew.
+/// A command that waits in frozen time is interrupted. If time was thawed too early, the step
+/// restarts.
 #[test]
-fn frozen_time_blocks_nobody() {
+fn frozen_time_never_blocks_the_presenter() {
     let mut stage = hall();
     stage.world.frozen = true;
     stage.shell("# \x1b]133;B\x07lab client n1 SET a 1\r\n\x1b]133;C\x07");
@@ -296,16 +300,16 @@ fn frozen_time_blocks_nobody() {
     let mut stage = hall();
     stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[2].setup = vec![Still]);
     stage.world.frozen = true;
-    assert!(stage.draw().contains("PgDn lab kill n1"), "time stands still on purpose");
+    assert!(stage.draw().contains("PgDn lab kill n1"), "the step freezes time on purpose");
     stage.world.frozen = false;
     after(stage.press("<pgdn>"), 1);
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Undo)]);
 }
 
-/// A letter that was left in the prompt is taken away; a program that runs is waited for, and what it says is seen. A shell that has ended
-/// begins anew.
+/// Text at the prompt is cleared, a running program is awaited, and a shell that has exited is
+/// restarted.
 #[test]
-fn the_shell_is_made_free() {
+fn the_shell_is_made_ready_before_typing() {
     let mut stage = hall();
     stage.shell("# \x1b]133;B\x07").press("x").shell("x").typed();
     stage.press("<pgdn>");
@@ -316,7 +320,7 @@ fn the_shell_is_made_free() {
     assert!(stage.draw().contains("Ctrl-C stops it"));
     stage.shell("\x1b]133;D;0;/\x07# \x1b]133;B\x07").effects.clear();
     stage.lesson(|_| {});
-    assert_eq!(after(&mut stage, 30), "", "what came of it can be read");
+    assert_eq!(after(&mut stage, 30), "", "the output stays readable");
     assert_eq!(after(stage.press("<pgdn>"), 30), "lab kill n1\r");
     after(&mut stage, 1);
     stage.act(Action::ShellEnded).effects.clear();
@@ -324,9 +328,8 @@ fn the_shell_is_made_free() {
     assert!(matches!(stage.press("<pgdn>").effects[..], [Effect::Shell(..)]));
 }
 
-/// A page that lies over the picture is read to its end and closed with the presenter's key alone.
 #[test]
-fn a_page_is_left_without_esc() {
+fn the_presenter_key_scrolls_and_closes_a_page() {
     let mut stage = hall();
     stage.press("<esc>?");
     assert!(stage.ui.page.is_some());
@@ -336,9 +339,10 @@ fn a_page_is_left_without_esc() {
     assert_eq!(stage.ui.page, None);
 }
 
-/// Who improvised may have made the step impossible: the key has it checked, and begins it anew when it is pressed twice.
+/// If the step has become impossible, the key runs the check, and two more presses restart the
+/// step.
 #[test]
-fn nobody_is_stuck() {
+fn an_impossible_step_is_restarted_and_then_skipped() {
     let mut stage = hall();
     stage.answered("timer").lesson(|view| {
         view.record.steps.entry("kill".into()).or_default().typed.extend([0, 1]);
@@ -355,10 +359,10 @@ fn nobody_is_stuck() {
     assert_eq!(stage.press("<pgdn>").effects, []);
     assert!(stage.draw().contains("Press PgDn: restart this step"));
     after(&mut stage, 1);
-    assert_eq!(stage.press("<enter> ").effects, [], "a key of the shell throws nothing away");
+    assert_eq!(stage.press("<enter> ").effects, [], "Enter and Space never discard work");
     after(&mut stage, 1);
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Undo)]);
-    // The second time it is left.
+    // After a second failure, the step is skipped.
     assert!(stage.draw().contains("PgDn skip this step"));
     stage.effects.clear();
     stage.lesson(|view| view.mistake = Some(Message::new("x")));
@@ -367,9 +371,9 @@ fn nobody_is_stuck() {
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Undo)]);
 }
 
-/// What only a check finds out is told as soon as it has; that the hall had not said it is no mistake.
+/// The audience's missing answer does not count as a mistake.
 #[test]
-fn a_check_tells_the_answer() {
+fn an_answer_found_by_a_check_is_revealed() {
     let mut stage = hall();
     let truth =
         Truth { choice: "timer".into(), evidence: Message::new("predicted.seen"), plain: false };
@@ -382,9 +386,8 @@ fn a_check_tells_the_answer() {
     assert!(!stage.answered("timer").draw().contains("restart this step"));
 }
 
-/// What a command brings about is waited for, and not found missing meanwhile.
 #[test]
-fn who_waits_is_not_refused() {
+fn the_check_waits_for_a_command_to_take_effect() {
     let mut stage = hall();
     stage.lesson(|view| {
         view.record.steps.entry("kill".into()).or_default().typed.extend([0, 1]);
@@ -397,10 +400,9 @@ fn who_waits_is_not_refused() {
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Check)]);
 }
 
-/// A command that means the leader of the step's beginning is not typed once another leads; and a program of the whole screen keeps its
-/// keys.
+/// A command for a deposed leader is not typed, and a full-screen program keeps its keys.
 #[test]
-fn the_last_row_is_right() {
+fn the_bottom_row_describes_the_next_action() {
     let mut stage = hall();
     let leader = stage.world.raft.leader().map(|(name, _)| name.to_owned()).expect("a leader");
     let led_by = |stage: &mut Stage, name: &str| {
@@ -419,9 +421,8 @@ fn the_last_row_is_right() {
     assert!(row.contains("Ctrl-]") && !row.contains("PgDn"), "{row}");
 }
 
-/// What somebody who improvised left in the script's way is mended first, before everybody's eyes.
 #[test]
-fn the_way_is_cleared() {
+fn faults_outside_the_script_are_repaired_first() {
     let mut stage = hall();
     stage.lesson(|view| view.record.steps.entry("kill".into()).or_default().typed.extend([0]));
     stage.world.raft.nodes.get_mut("n2").expect("the node that the next line writes to").alive =
@@ -433,18 +434,18 @@ fn the_way_is_cleared() {
     assert_eq!(after(&mut stage, 20), "lab thaw\r");
 }
 
-/// A presenter's remote has a key that makes the screen dark; any key lights it again. In a line it is a dot.
+/// Any key restores the screen.
 #[test]
-fn the_screen_can_be_dark() {
+fn the_dot_key_blanks_the_screen() {
     let mut stage = hall();
     let dark = stage.press(".").draw();
     assert_eq!((dark.trim(), stage.effects.len()), ("", 0));
     assert!(!stage.press("<pgdn>").draw().trim().is_empty());
 }
 
-/// When all is typed and told the key checks the step and goes on to the next; where something is missing it says so first.
+/// After the last command and answer, the key checks the step and then moves on.
 #[test]
-fn the_script_goes_on() {
+fn the_presenter_key_moves_to_the_next_step_and_lab() {
     let mut stage = hall();
     stage.answered("timer").lesson(|view| {
         view.record.steps.entry("kill".into()).or_default().typed.extend([0, 1]);
@@ -455,8 +456,8 @@ fn the_script_goes_on() {
     stage.effects.clear();
     stage.lesson(|view| view.phase = Phase::Passed);
     assert_eq!(after(&mut stage, 9), "");
-    assert!(stage.draw().contains("That was the last step"), "and nobody is thrown out");
-    assert_eq!(stage.press("<pgdn>").effects, [], "not by one key too many either");
+    assert!(stage.draw().contains("That was the last step"), "the lab stays open");
+    assert_eq!(stage.press("<pgdn>").effects, [], "an extra press does not close it");
     assert_eq!(after(&mut stage, 1), "");
     assert!(stage.draw().contains("PgDn next lab: "));
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Open("safety".into())]);

@@ -1,4 +1,4 @@
-//! What each key asks for.
+//! The effect of each key.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use terrarium::world::{Command, What};
 
 use super::support::Stage;
 
-/// The commands that these keys send, in words.
+/// Returns the commands that these keys send, as text.
 fn sent(keys: &str) -> Vec<String> {
     let mut stage = Stage::lab("en", 80, 24);
     stage.press(keys);
@@ -24,18 +24,16 @@ fn sent(keys: &str) -> Vec<String> {
     stage.effects.iter().filter_map(command).collect()
 }
 
-/// Every letter that can be typed is typed, whatever it would do after Esc.
 #[test]
-fn the_keyboard_is_the_shells() {
+fn printable_and_control_keys_go_to_the_shell() {
     let all: String = (' '..='~').filter(|c| !"123?".contains(*c)).collect::<String>() + "中";
     let mut stage = Stage::lab("zh-CN", 80, 24);
     assert_eq!(stage.press(&all.replace('<', "")).typed(), all.replace('<', ""));
     assert_eq!(stage.press("<enter><ctrl-c><ctrl-z><up>").typed(), "\r\u{3}\u{1a}\u{1b}[A");
 }
 
-/// Esc lends the keyboard for one key; then it is the shell's again.
 #[test]
-fn esc_lends_the_keyboard_for_one_key() {
+fn esc_is_a_prefix_for_one_key() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.press("<esc>c");
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Check)]);
@@ -45,9 +43,10 @@ fn esc_lends_the_keyboard_for_one_key() {
     assert_eq!(stage.press("<esc>%h").typed(), "h", "and so does a key that means nothing");
 }
 
-/// A terminal makes one key with Alt of an Esc and a key soon after it; in a line such a key is the shell's.
+/// A terminal reports Esc quickly followed by a key as Alt plus that key. In the middle of a line,
+/// it goes to the shell.
 #[test]
-fn a_quick_esc_is_an_esc() {
+fn alt_counts_as_esc_at_an_empty_prompt() {
     let mut stage = Stage::lab("en", 80, 24);
     let quick = KeyEvent::new(KeyCode::Char('c'), KeyModifiers::ALT);
     stage.act(Action::Key(quick));
@@ -57,9 +56,9 @@ fn a_quick_esc_is_an_esc() {
     assert_eq!(stage.act(Action::Key(quick)).typed(), "\u{1b}c");
 }
 
-/// Everything that the keys do to the world is a command; what is done to a node wants one chosen.
+/// A key that acts on a node needs a selected node.
 #[test]
-fn the_worlds_keys_are_commands() {
+fn fault_keys_send_commands() {
     for (keys, commands) in [
         ("<esc>1K", vec!["kill n1"]),
         ("<esc>3K", vec!["kill n3"]),
@@ -75,24 +74,21 @@ fn the_worlds_keys_are_commands() {
     }
 }
 
-/// What was done by a key is named as the shell would have it.
 #[test]
-fn the_keys_teach_the_shell() {
+fn a_key_shows_its_equivalent_command() {
     assert!(Stage::lab("en", 80, 24).press("<esc>3K").draw().contains("lab kill n3"));
 }
 
-/// The key that freezes the world has it go on.
 #[test]
-fn a_frozen_world_goes_on() {
+fn the_freeze_key_thaws_a_frozen_world() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.world.frozen = true;
     assert_eq!(stage.press("<esc> ").effects, [Effect::Send(Command::Thaw)]);
 }
 
-/// What costs, writes or throws away something wants Enter behind its key, and says what it costs; whoever goes on with a word meant
-/// the shell.
+/// The prompt states the cost. If more letters follow, the whole word goes to the shell.
 #[test]
-fn what_costs_something_is_asked() {
+fn costly_actions_need_confirmation() {
     let wished = |keys: &str| Stage::lab("en", 80, 24).press(keys).effects.clone();
     for (key, wish) in
         [("h", Wish::Hint), ("u", Wish::Undo), ("x", Wish::Reset), ("W", Wish::Solve)]
@@ -111,13 +107,12 @@ fn what_costs_something_is_asked() {
     assert_eq!(
         stage.act(Action::Time(later)).press("pwd").typed(),
         "pwd",
-        "who has read it begins another word"
+        "after a pause, the first letter is not replayed"
     );
 }
 
-/// What still runs in the shell is not lost by leaving.
 #[test]
-fn a_running_program_is_not_lost() {
+fn leaving_with_a_running_program_needs_confirmation() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.press("<esc>q");
     assert_eq!(stage.effects, [Effect::Leave { sure: false }]);
@@ -127,9 +122,8 @@ fn a_running_program_is_not_lost() {
     assert_eq!(stage.effects, [Effect::Leave { sure: true }]);
 }
 
-/// Who comes back is told in a small window too that the step was set up anew.
 #[test]
-fn a_small_window_tells_what_was_lost() {
+fn a_small_terminal_reports_a_restarted_step() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.answered("timer").lesson(|view| view.phase = Phase::Preparing);
     stage.lesson(|view| {
@@ -137,7 +131,7 @@ fn a_small_window_tells_what_was_lost() {
         let record = view.record.steps.entry("kill".into()).or_default();
         record.returned = Some(Message::new("returned.anew"));
     });
-    // That is read first, whatever was typed again, until one does something.
+    // The notice stays until the user acts, even if commands are re-evaluated.
     stage.lesson(|view| _ = view.record.steps.entry("kill".into()).or_default().typed.insert(0));
     assert!(
         stage.draw().lines().nth(1).is_some_and(|line| line.contains("begins anew")),
@@ -145,15 +139,14 @@ fn a_small_window_tells_what_was_lost() {
         stage.draw()
     );
     assert!(!stage.press("l").draw().contains("begins anew"));
-    // A mistake stays in sight as long as it stands, whatever is typed.
+    // A mistake stays visible while it applies, whatever is typed.
     stage.lesson(|view| view.mistake = Some(Message::new("process.gone").with("who", "gv0")));
     stage.lesson(|view| _ = view.record.steps.entry("kill".into()).or_default().typed.insert(7));
     assert!(stage.draw().contains("gv0 ran when"), "{}", stage.draw());
 }
 
-/// A digit answers the open question at an empty prompt, and is a digit anywhere else.
 #[test]
-fn digits_answer() {
+fn a_digit_answers_only_at_an_empty_prompt() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.press("2");
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Answer("notice".into(), "timer".into()))]);
@@ -164,9 +157,8 @@ fn digits_answer() {
     assert_eq!(stage.press("2?").typed(), "2?", "while something runs the keys are its own");
 }
 
-/// Who checks, and answers what that will ask, is heard when it does.
 #[test]
-fn a_digit_waits_for_the_check() {
+fn a_digit_typed_during_a_check_answers_afterwards() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.answered("told").press("l").shell("l\x08 \x08").press("<esc>c").effects.clear();
     assert_eq!(stage.press("2").effects, []);
@@ -183,7 +175,7 @@ fn a_digit_waits_for_the_check() {
     assert_eq!(stage.effects[0], Effect::Lesson(Wish::Answer("notice".into(), "timer".into())));
 }
 
-/// What is copied from the guide runs, also with its margin: a terminal copies a block, or rows from the edge on.
+/// A terminal copies either a block or whole rows, so the command must run with its margin too.
 #[test]
 fn a_copied_command_runs() {
     let long = "mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /x";
@@ -206,9 +198,9 @@ fn a_copied_command_runs() {
     }
 }
 
-/// What can be answered is seen, whatever is told over it; and what is out of sight is not answered.
+/// The question stays visible below a long hint, and a hidden question cannot be answered.
 #[test]
-fn a_question_is_in_sight() {
+fn only_a_visible_question_can_be_answered() {
     for (width, height) in [(60, 20), (80, 24), (120, 24), (120, 40)] {
         let mut stage = Stage::lab("en", width, height);
         stage.lesson(|view| {
@@ -226,9 +218,8 @@ fn a_question_is_in_sight() {
     }
 }
 
-/// Who writes Chinese need not change the keyboard for a key of the screen.
 #[test]
-fn wide_keys_are_keys() {
+fn full_width_keys_work_as_shortcuts() {
     let mut stage = Stage::lab("zh-CN", 80, 24);
     assert_eq!(stage.press("？").typed(), "");
     let help = stage.draw();
@@ -236,9 +227,9 @@ fn wide_keys_are_keys() {
     assert_eq!(stage.press("<esc>x？").typed(), "x？", "within a line it is a letter");
 }
 
-/// While the stage is set a line stands ready, and is carried out when it is; no key changes the world.
+/// Input is held back until the step is ready, and no key changes the world.
 #[test]
-fn the_stage_is_set_undisturbed() {
+fn input_waits_while_a_step_is_prepared() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.lesson(|view| view.phase = Phase::Preparing);
     assert_eq!(stage.press("ls<enter>pwd<enter><esc> ").typed(), "ls");
@@ -246,9 +237,9 @@ fn the_stage_is_set_undisturbed() {
     assert_eq!(stage.typed(), "\rpwd\r");
 }
 
-/// Who types fast is ahead of the echo: the digit of `lab kill n2` answers nothing.
+/// A fast typist is ahead of the echo: the digit in `lab kill n2` must not answer the question.
 #[test]
-fn what_is_on_its_way_to_the_prompt_counts() {
+fn input_that_is_not_echoed_yet_counts() {
     let mut stage = Stage::lab("en", 80, 24);
     assert_eq!(stage.press("n").typed(), "n");
     stage.act(Action::Shell(b"\x1b[?25h".to_vec()));
@@ -258,9 +249,9 @@ fn what_is_on_its_way_to_the_prompt_counts() {
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Answer("notice".into(), "timer".into()))]);
 }
 
-/// Tab takes the grey command, which shrinks as it is typed and goes when something else is.
+/// The suggestion shrinks as it is typed, and disappears when the input differs.
 #[test]
-fn tab_takes_the_grey_command() {
+fn tab_inserts_the_suggested_command() {
     let mut stage = Stage::lab("en", 80, 24);
     assert!(stage.draw().contains("# lab kill n1   Tab"));
     assert_eq!(stage.press("<tab>").typed(), "lab kill n1");
@@ -273,13 +264,12 @@ fn tab_takes_the_grey_command() {
     let drawn = stage.shell(&full).draw();
     assert!(
         drawn.contains("# lab kill n1\n"),
-        "nothing stands behind a whole line, however little room there is: {drawn}"
+        "a fully typed command has no suggestion, even at the edge: {drawn}"
     );
 }
 
-/// When there is nothing left to type Tab goes on: it checks, and then takes the next step.
 #[test]
-fn tab_goes_on() {
+fn tab_moves_to_the_next_step_once_passed() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.answered("timer").lesson(|view| view.phase = Phase::Passed);
     stage.lesson(|view| view.at = 0);
@@ -289,9 +279,10 @@ fn tab_goes_on() {
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Next)]);
 }
 
-/// Each Esc z does what the last row says. Where the prompt is not to be seen nothing is offered for it, and Tab brings it back.
+/// Each Esc z does what the bottom row says. With the shell hidden, Tab is not advertised but
+/// restores the shell.
 #[test]
-fn one_pane_has_the_whole_screen() {
+fn zoom_cycles_through_shell_and_diagram() {
     let mut stage = Stage::lab("en", 80, 24);
     assert!(stage.press("<esc>z").draw().contains("Esc z diagram only"));
     let picture = stage.press("<esc>z").draw();
@@ -299,21 +290,19 @@ fn one_pane_has_the_whole_screen() {
     assert!(stage.press("<tab>").draw().contains("root@server1"));
 }
 
-/// Tab never waits in the shell for its turn: while a check looks, or a question is open, it does nothing.
 #[test]
-fn tab_waits() {
+fn tab_does_nothing_during_a_check() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.lesson(|view| view.phase = Phase::Checking);
     assert!(stage.draw().contains("# Checking\n"));
     stage.press("<tab><tab>");
     assert_eq!(stage.effects, []);
     stage.lesson(|view| view.phase = Phase::Passed).press("<tab>");
-    assert_eq!(stage.effects, [Effect::Leave { sure: false }], "behind the last step is the list");
+    assert_eq!(stage.effects, [Effect::Leave { sure: false }], "the list follows the last step");
 }
 
-/// What a program in the background writes at the prompt was not typed: Tab and digits go on working.
 #[test]
-fn a_late_answer_is_not_typed() {
+fn background_output_does_not_disable_tab_and_digits() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.shell("\r\nOK\r\n").press("2");
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Answer("notice".into(), "timer".into()))]);
@@ -321,18 +310,17 @@ fn a_late_answer_is_not_typed() {
     assert_eq!(stage.press("<tab>").typed(), "lab kill n1");
 }
 
-/// The open question is always in sight, and never there twice.
 #[test]
-fn the_guide_says_nothing_twice() {
+fn the_open_question_appears_exactly_once() {
     for (width, height) in [(60, 20), (80, 24), (120, 24), (120, 30), (120, 40)] {
         let text = Stage::lab("en", width, height).draw();
         assert_eq!(text.matches("When do the others notice").count(), 1, "{text}");
     }
 }
 
-/// In vim, less and top every key is theirs, Esc too; Ctrl-] is the screen's.
+/// In vim, less and top, even Esc goes to the program. Ctrl-] is the prefix there.
 #[test]
-fn a_program_that_has_the_whole_screen_has_the_keys() {
+fn a_full_screen_program_gets_every_key() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.shell("vim\r\n\x1b]133;C\x07\x1b[?1049h");
     assert_eq!(stage.press("<esc><tab>1?<pgdn>").typed(), "\u{1b}\t1?\u{1b}[6~");
@@ -340,7 +328,7 @@ fn a_program_that_has_the_whole_screen_has_the_keys() {
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Check)]);
 }
 
-/// In a container's shell, whose prompt tells nothing, Tab, digits and `?` are its own; Esc stays the screen's.
+/// Its prompt has no marks, so it gets Tab, digits and `?`. Esc remains the prefix.
 #[test]
 fn a_containers_shell_has_its_own_tab() {
     let mut stage = Stage::lab("en", 80, 24);
@@ -350,9 +338,8 @@ fn a_containers_shell_has_its_own_tab() {
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Check)]);
 }
 
-/// What was typed is reported with its outcome.
 #[test]
-fn what_was_typed_is_an_event() {
+fn a_finished_command_is_reported_with_its_result() {
     let mut stage = Stage::lab("en", 80, 24);
     let began = stage.ui.now;
     stage
@@ -363,7 +350,7 @@ fn what_was_typed_is_an_event() {
     assert_eq!(stage.effects, [Effect::Report(typed)]);
 }
 
-/// Who answered wrong thinks again about that very question, whatever is typed meanwhile. Why an answer is right stands over the next
+/// The question stays until it is answered correctly. Its explanation then appears above the next
 /// question.
 #[test]
 fn a_wrong_answer_keeps_its_question() {
@@ -387,7 +374,8 @@ fn a_wrong_answer_keeps_its_question() {
     assert_eq!(asked(stage.press("l")).as_deref(), Some("notice"));
     assert!(stage.answered("timer").draw().contains("Nobody tells them. The dead are silent."));
     assert_eq!(asked(&stage).as_deref(), Some("other"));
-    // What was answered last and comes out otherwise is asked again, though one reads the next.
+    // An answer that turns out wrong brings its question back, even while the user reads the next
+    // one.
     let truths = |stage: &mut Stage, ids: &[&str]| {
         let truth = Truth {
             choice: "timer".into(),
@@ -403,9 +391,9 @@ fn a_wrong_answer_keeps_its_question() {
     assert_eq!(asked(&stage).as_deref(), Some("notice"));
 }
 
-/// An answer that nothing has shown yet is noted at once, however short the choices are and however wide the screen.
+/// This holds for short choices and at every width.
 #[test]
-fn an_early_answer_is_noted() {
+fn an_answer_that_cannot_be_checked_yet_is_acknowledged() {
     for (width, height) in [(80, 24), (120, 24), (120, 40)] {
         let mut stage = Stage::lab("en", width, height);
         stage.lesson(|view| {
@@ -417,9 +405,9 @@ fn an_early_answer_is_noted() {
     }
 }
 
-/// Where the guide is only what to do now, PageDown lays the whole of it over the picture, and one goes on typing.
+/// The user can keep typing while the guide is open.
 #[test]
-fn the_whole_guide_lies_over_the_picture() {
+fn page_down_opens_the_full_guide_on_a_small_terminal() {
     let mut stage = Stage::lab("en", 80, 24);
     assert!(!stage.draw().contains("Whose timer runs out first"));
     assert!(stage.press("<pgdn>").draw().contains("Whose timer runs out first"));
@@ -429,16 +417,15 @@ fn the_whole_guide_lies_over_the_picture() {
     assert!(!stage.ui.lent);
 }
 
-/// Language and theme change at once, and are kept.
 #[test]
-fn language_and_theme_turn() {
+fn language_and_theme_switch_and_are_saved() {
     let mut stage = Stage::list("en", 80, 24);
     stage.press("LT");
     assert_eq!((stage.ui.texts.tag(), stage.ui.theme.name()), ("zh-CN", "light"));
     assert_eq!(stage.effects, [Effect::Keep, Effect::Keep]);
 }
 
-/// Opening a lab shows that it is being opened; a failure comes back to the list with its reason.
+/// A failure returns to the list and shows the reason.
 #[test]
 fn a_lab_that_cannot_be_opened_says_why() {
     let mut stage = Stage::list("en", 80, 24);

@@ -1,5 +1,5 @@
-//! The screen, drawn without a terminal: what a student sees of a synthetic world, in both languages, and what each key
-//! asks of the world.
+//! Tests the screen without a terminal: how it draws synthetic worlds in both languages, and what
+//! each key does.
 
 mod hall;
 mod keys;
@@ -36,7 +36,7 @@ fn the_list() {
     }
 }
 
-/// 80x24: what to do now, the picture, the timeline, the shell with the grey command.
+/// 80×24 shows the next action, the diagram, the timeline and the shell with its suggestion.
 #[test]
 fn a_lab_on_a_small_terminal() {
     for language in LANGUAGES {
@@ -44,7 +44,7 @@ fn a_lab_on_a_small_terminal() {
     }
 }
 
-/// 120x40: the whole guide beside the picture, the log beside the shell.
+/// 120×40 shows the full guide beside the diagram, and the logs beside the shell.
 #[test]
 fn a_lab_on_a_larger_terminal() {
     for language in LANGUAGES {
@@ -52,13 +52,13 @@ fn a_lab_on_a_larger_terminal() {
     }
 }
 
-/// 160x45: guide, picture and log; below them the shell and the story.
+/// 160×45 shows the guide, the diagram and the logs, with the shell and the events below.
 #[test]
-fn a_lab_on_a_wall() {
+fn a_lab_on_a_very_large_terminal() {
     assert_snapshot!("wall", Stage::lab("zh-CN", 160, 45).draw());
 }
 
-/// An election, a partition with two leaders, a write one copy short of its majority: each as the design shows it.
+/// An election, a partition with two leaders, and a write that is one replica short of a majority.
 #[test]
 fn moments_of_raft() {
     for (name, story) in [
@@ -76,9 +76,8 @@ fn moments_of_raft() {
     }
 }
 
-/// What is said over the picture, and why.
 #[test]
-fn sentences_tell() {
+fn captions_describe_the_cluster() {
     for language in LANGUAGES {
         let mut said = String::new();
         for story in [
@@ -104,9 +103,9 @@ fn sentences_tell() {
     }
 }
 
-/// A colour is a term, and what is settled is lit; a yes and a no are apart at a glance.
+/// Colour means term, settled means bright, and granted and refused votes differ.
 #[test]
-fn colours_tell() {
+fn colours_encode_term_and_outcome() {
     let ground = |paint| {
         Theme::new("dark", Depth::Full).on(Paint::Text, paint).bg.into_iter().collect::<Vec<_>>()
     };
@@ -122,7 +121,7 @@ fn colours_tell() {
     assert_eq!(stage.grounds("✗ no ")[..1], ground(Paint::Refused));
 }
 
-/// Storage in the language of Raft's picture: servers that meet, files on their bricks, a write on its way, layers, containers.
+/// A pool, bricks with files, a write in progress, a union and containers.
 #[test]
 fn moments_of_storage() {
     for (name, about, story) in [
@@ -147,9 +146,10 @@ fn moments_of_storage() {
     }
 }
 
-/// Whoever leads, each held message can be read under the name that `lab deliver` takes, and none covers another.
+/// For any leader, each held message shows the id that `lab deliver` takes, and no label covers
+/// another.
 #[test]
-fn held_messages_make_room() {
+fn held_messages_do_not_overlap() {
     for (width, height) in [(80, 24), (120, 40)] {
         for leader in story::NODES {
             let stage = Stage::moment(&moments::held(leader), "en", width, height);
@@ -162,9 +162,9 @@ fn held_messages_make_room() {
     }
 }
 
-/// While a question is open the sentence over storage says what is, and not why it is so: that would be the answer.
+/// While a question is open, a storage caption gives the state but not the reason.
 #[test]
-fn an_open_question_is_not_answered() {
+fn the_caption_does_not_reveal_an_answer() {
     let mut stage = Stage::storage(&storage::brick_down(), Picture::Volume, "en", 120, 40);
     let says = |stage: &Stage, text| stage.draw().contains(text);
     assert!(says(&stage, "The brick on server2 is down.") && says(&stage, "with 2 of 3 copies"));
@@ -174,9 +174,8 @@ fn an_open_question_is_not_answered() {
     assert!(says(&stage, "The brick on server2 is down.") && !says(&stage, "with 2 of 3 copies"));
 }
 
-/// With what a step was prepared is not shown as written in it.
 #[test]
-fn a_setup_writes_for_nobody() {
+fn writes_by_the_setup_are_not_shown() {
     let mut stage = Stage::storage(&storage::slow_write(), Picture::Volume, "en", 80, 24);
     assert!(stage.draw().contains("valley"));
     let now = stage.ui.now;
@@ -186,9 +185,8 @@ fn a_setup_writes_for_nobody() {
     assert!(!stage.draw().contains("valley"), "{}", stage.draw());
 }
 
-/// Who is to find a command out does not wait for anything.
 #[test]
-fn an_exercise_is_the_persons_turn() {
+fn an_exercise_prompts_for_a_command() {
     let mut stage = Stage::lab("en", 80, 24);
     stage.lesson(|view| {
         let step = &mut Arc::make_mut(&mut view.lab).steps[2];
@@ -198,7 +196,7 @@ fn an_exercise_is_the_persons_turn() {
     assert!(stage.draw().contains("your turn"), "{}", stage.draw());
 }
 
-/// The keys, and why the last thing happened.
+/// The table of keys, the "why" page and the bottom row after Esc.
 #[test]
 fn pages() {
     for language in LANGUAGES {
@@ -217,7 +215,7 @@ fn pages() {
     }
 }
 
-/// With NO_COLOR there is no colour at all, and the words still say everything.
+/// With NO_COLOR there is no colour, and the text is unchanged.
 #[test]
 fn without_colours() {
     let mut stage = Stage::lab("en", 120, 40);
@@ -229,7 +227,7 @@ fn without_colours() {
     assert_eq!(words(&stage.draw()), words(&coloured));
 }
 
-/// No glyph of the screen's own is of ambiguous width, so that columns stand in every East Asian terminal.
+/// No glyph has ambiguous width, so columns line up in every East Asian terminal.
 #[test]
 fn no_ambiguous_glyphs() {
     for (width, height) in [(80, 24), (120, 40), (160, 45)] {
@@ -247,7 +245,7 @@ fn no_ambiguous_glyphs() {
     }
 }
 
-/// Below 60x20 one line says what is needed, and at 1x1 nothing breaks.
+/// Below 60×20, one line gives the required size. Drawing at 1×1 does not panic.
 #[test]
 fn too_small_a_terminal() {
     let text = Stage::lab("en", 59, 24).draw();
@@ -256,7 +254,7 @@ fn too_small_a_terminal() {
     assert_eq!(Stage::lab("zh-CN", 1, 1).draw().trim(), "");
 }
 
-/// The terminal became smaller, and the news of it has not come yet.
+/// The terminal has shrunk, but the resize event has not arrived yet.
 #[test]
 fn a_terminal_that_is_smaller_than_known() {
     let stage = Stage::lab("en", 200, 50);

@@ -1,5 +1,5 @@
-//! The moments of Raft that the picture must tell at a glance: an election, a partition with two leaders, a write that waits
-//! for its majority.
+//! Synthetic Raft situations that the diagram must make clear: an election, a partition with two
+//! leaders, a write that is waiting for a majority, and others.
 
 use terrarium::raft::{EntryView, RaftEvent, Role};
 use terrarium::world::What;
@@ -7,10 +7,10 @@ use terrarium::world::event::{Link, LinkRule, Message, Process};
 
 use super::story::{BEGIN, NODES, Story};
 
-/// An entry of a log: its term and command.
+/// The term and the command of a log entry.
 type Entry = (u64, &'static str);
 
-/// Five nodes, 25 times slower than life, each with these entries.
+/// Starts five nodes at 1/25 speed, each with these entries.
 fn begin(log: &[Entry]) -> Story {
     let mut story = Story::new(BEGIN);
     story.happens("keeper", false, What::Opened { name: "raft".into(), seed: 7 });
@@ -35,7 +35,7 @@ fn append(story: &mut Story, who: &str, first: u64, log: &[Entry]) {
     happens(story, who, RaftEvent::Appended { entries: (first..).zip(log).map(entry).collect() });
 }
 
-/// A node wins a term with the votes of others, and commits this far.
+/// Makes `leader` win `term`, and makes it and its followers commit up to `commit`.
 fn reign(story: &mut Story, leader: &str, term: u64, commit: u64, followers: &[&str]) {
     story.state(leader, Role::Leader, term, leader, "won");
     happens(story, leader, RaftEvent::Committed { index: commit });
@@ -50,7 +50,7 @@ fn reign(story: &mut Story, leader: &str, term: u64, commit: u64, followers: &[&
     }
 }
 
-/// Sends a message; gives its id.
+/// Sends a message and returns its id.
 fn send(story: &mut Story, from: &str, to: &str, kind: &str, note: &str) -> String {
     story.message(from, to, kind, note, false);
     let Some(What::Link(Link::Sent(Message { id, .. }))) = story.events.last().map(|e| &e.what)
@@ -64,7 +64,8 @@ fn arrive(story: &mut Story, id: String) {
     story.happens("keeper", false, What::Link(Link::Delivered { id }));
 }
 
-/// n5 was killed. n1 asks for votes in term 6: n3 says yes, n2 no, n4 has not heard it yet.
+/// n5 was killed. n1 requests votes in term 6: n3 grants, n2 refuses, and n4 has not received the
+/// request yet.
 pub fn election() -> Story {
     let log = [(2, "no-op"), (2, "SET plum 771"), (4, "no-op"), (5, "no-op"), (5, "SET fig 3")];
     let mut story = begin(&log);
@@ -102,7 +103,8 @@ pub fn election() -> Story {
     story
 }
 
-/// n1 and n2 are cut off from the rest. n1 still leads term 1 and takes a write; n3 leads term 2.
+/// n1 and n2 are partitioned from the rest. n1 still leads term 1 and accepts a write; n3 leads
+/// term 2.
 pub fn partition() -> Story {
     let mut story = begin(&[(1, "no-op"), (1, "SET fig 3"), (1, "SET fig 4")]);
     reign(&mut story, "n1", 1, 3, &["n2", "n3", "n4", "n5"]);
@@ -143,7 +145,8 @@ pub fn partition() -> Story {
     story
 }
 
-/// n3 leads term 4. Its newest entry is on n1 too, n2 has just written it down; n4 and n5 have not got it yet.
+/// n3 leads term 4. n1 has acknowledged its newest entry, n2 has just stored it, and n4 and n5 have
+/// not received it.
 pub fn replication() -> Story {
     let log = [
         (1, "no-op"),
@@ -183,7 +186,7 @@ pub fn replication() -> Story {
     story
 }
 
-/// n2 leads five nodes, and all is well.
+/// n2 leads five healthy nodes.
 pub fn calm() -> Story {
     let mut story = begin(&[(1, "no-op"), (1, "SET fig 3")]);
     reign(&mut story, "n2", 1, 2, &["n1", "n3", "n4", "n5"]);
@@ -191,7 +194,7 @@ pub fn calm() -> Story {
     story
 }
 
-/// Of five nodes only these go on.
+/// Only these of the five nodes are running.
 pub fn only(running: &[&str]) -> Story {
     let mut story = calm();
     for node in NODES.iter().filter(|n| !running.contains(n)) {
@@ -204,7 +207,7 @@ pub fn only(running: &[&str]) -> Story {
     story
 }
 
-/// n2 and n5 asked at the same time, and each has two votes; n3 is down.
+/// n2 and n5 are both candidates with two votes each; n3 is down.
 pub fn split_vote() -> Story {
     let mut story = only(&["n1", "n2", "n4", "n5"]);
     for (candidate, voter, refuses) in [("n2", "n1", "n4"), ("n5", "n4", "n1")] {
@@ -232,7 +235,7 @@ pub fn split_vote() -> Story {
     story
 }
 
-/// Nothing that the leader sends reaches n4; n4 still reaches the leader.
+/// The link from the leader to n4 is cut in that direction only.
 pub fn deaf() -> Story {
     let mut story = calm();
     let (from, to, rule) =
@@ -241,7 +244,7 @@ pub fn deaf() -> Story {
     story
 }
 
-/// All were started anew, and know of no entry that it is committed; n3 leads them.
+/// All nodes have restarted and know of no committed entry; n3 is the leader.
 pub fn restarted() -> Story {
     let mut story = calm();
     let entry = |(index, text): (u64, &str)| EntryView { index, term: 1, text: text.into() };
@@ -259,7 +262,7 @@ pub fn restarted() -> Story {
     story
 }
 
-/// The leader of term 1 died before it heard that all have its last entry; n3 leads term 2.
+/// The leader of term 1 died before it learned that all nodes have its last entry; n3 leads term 2.
 pub fn old_term() -> Story {
     let mut story = calm();
     NODES.iter().for_each(|node| append(&mut story, node, 3, &[(1, "SET frost 280")]));
@@ -272,7 +275,7 @@ pub fn old_term() -> Story {
     story
 }
 
-/// The same command stands in the log twice: the first is one copy short of its majority.
+/// The log contains the same command twice. The first is one replica short of a majority.
 pub fn twice() -> Story {
     let mut story = calm();
     append(&mut story, "n2", 3, &[(1, "SET maple 428"), (1, "SET maple 428")]);
@@ -280,7 +283,7 @@ pub fn twice() -> Story {
     story
 }
 
-/// One leads, time is frozen, and an entry for each of the others is held.
+/// Time is frozen, and an entry from `leader` to each follower is held.
 pub fn held(leader: &str) -> Story {
     let mut story = begin(&[(1, "no-op")]);
     let others: Vec<&str> = NODES.into_iter().filter(|node| *node != leader).collect();

@@ -1,4 +1,4 @@
-//! Going back in time: from moment to moment, to what was decided, and to why.
+//! Rewinding, key moments and the "why" page.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use terrarium::world::{Event, What, World};
 
 use super::support::Stage;
 
-/// Esc and the arrows go back in time, from message to message and from event to event, and Esc comes back to now.
+/// The arrows move by message and by event, and Esc returns to the present.
 #[test]
 fn the_arrows_move_in_time() {
     let mut stage = Stage::lab("en", 120, 40);
@@ -38,15 +38,16 @@ fn the_arrows_move_in_time() {
     );
     assert_eq!(stage.press("<left><esc>").draw(), today);
     assert_eq!(stage.press("x").typed(), "x");
-    assert_eq!(stage.press("<esc><left>lab").typed(), "lab", "who writes on is back in the shell");
+    assert_eq!(stage.press("<esc><left>lab").typed(), "lab", "typing returns to the shell");
     let (from, now) = (seen(stage.press("<esc><left><left><left> ")), stage.ui.now);
     assert!(seen(stage.act(Action::Time(now + 300_000))) > from, "from there it plays");
     assert_eq!(seen(stage.act(Action::Time(now + 60_000_000))), None, "until it is now again");
 }
 
-/// Who looks back before the nodes began anew sees who led then; and of storage, before there was any, what was still to come.
+/// Before the cluster was replaced, it shows the old leaders. Before a volume existed, it shows the
+/// later periods.
 #[test]
-fn the_timeline_goes_back_too() {
+fn the_timeline_follows_a_rewind() {
     let after = |story: super::story::Story| {
         let mut stage = Stage::lab("en", 120, 40);
         stage.world = Default::default();
@@ -67,7 +68,7 @@ fn the_timeline_goes_back_too() {
     assert!(has(&stage, "n5 leads term 1") && !has(&stage, "n3 leads term 2"));
     assert!(has(stage.press("<esc><left>"), "n3 leads term 2"));
 
-    // Who hears late that it won leads beside the next one already.
+    // A node learns late that it has won, when the next leader already exists.
     let mut late = super::moments::calm();
     late.state("n4", Role::Leader, 8, "n4", "won").state("n3", Role::Leader, 7, "n3", "won");
     late.state("n3", Role::Follower, 8, "n4", "found_leader");
@@ -83,7 +84,6 @@ fn the_timeline_goes_back_too() {
     );
 }
 
-/// Nobody led while the world was closed, however long that was.
 #[test]
 fn a_closed_world_has_no_leader() {
     let mut story = super::moments::calm();
@@ -92,9 +92,10 @@ fn a_closed_world_has_no_leader() {
     assert_eq!(story.world().raft.eras.last().and_then(|era| era.until), Some(seen));
 }
 
-/// Any moment is as it was when it happened, however often the beginning was forgotten; and steps lead there and back.
+/// A rebuilt moment equals the original state across segments, and stepping back and forth is
+/// reversible.
 #[test]
-fn a_moment_is_as_it_was() {
+fn a_rebuilt_moment_equals_the_original() {
     let (mut past, mut world) = (Past::default(), World::default());
     past.begin(&world);
     let (mut was, story) = (vec![world.clone()], super::moments::replication().events);
@@ -113,7 +114,7 @@ fn a_moment_is_as_it_was() {
     assert!(past.step(Some(u64::MAX), is_message, true).is_none());
 }
 
-/// Who asks why a vote was refused sees both logs as they were then, and the rule.
+/// The page for a refused vote shows both logs as they were, and the rule.
 #[test]
 fn a_refusal_shows_both_logs() {
     let mut stage = Stage::lab("en", 120, 40);
@@ -134,9 +135,9 @@ fn a_refusal_shows_both_logs() {
     }
 }
 
-/// What was decided last is played again, slowly, as often as somebody asks, and then it stands still and is told.
+/// The last key moment can be replayed repeatedly. Each replay stops there and shows its caption.
 #[test]
-fn a_decision_is_played_again() {
+fn a_key_moment_can_be_replayed() {
     let mut stage = Stage::lab("en", 120, 40);
     assert!(stage.press("<esc>t").draw().contains("no earlier moment"));
     stage.world = Default::default();
@@ -151,7 +152,8 @@ fn a_decision_is_played_again() {
     let mut played = |keys: &str| {
         let now = stage.press(keys).ui.now;
         let before = decided(stage.act(Action::Time(now + 10_000)));
-        let played = decided(stage.act(Action::Time(now + 60_000_000))).expect("it stands there");
+        let played =
+            decided(stage.act(Action::Time(now + 60_000_000))).expect("the replay stops there");
         assert_ne!(before.as_ref(), Some(&played), "it has not happened yet");
         played
     };
@@ -173,19 +175,18 @@ fn a_decision_is_played_again() {
     assert_eq!(stage.press("<esc><esc>x").typed(), "x");
 }
 
-/// Who stands anew has no votes yet, though it won before.
 #[test]
-fn votes_are_of_one_term() {
+fn a_new_candidacy_starts_without_votes() {
     let mut story = super::moments::partition();
     story.raft("n3", false, RaftEvent::Votes { from: super::story::NODES.map(Into::into).into() });
     story.state("n3", Role::Candidate, 9, "n3", "election_timeout").events.pop();
     assert!(story.world().raft.nodes["n3"].votes.is_empty());
 }
 
-/// The caption and who asks why speak of one decision, though another was told of late; what is removed is named, a candidate that
-/// falls back is a stop, and so is an old term's entry that is committed.
+/// They agree even if another event was reported late. A truncation, a defeated candidate and the
+/// commit of an older term's entry are all key moments.
 #[test]
-fn one_decision_is_told() {
+fn the_caption_and_why_describe_the_same_key_moment() {
     let mut stage = Stage::lab("en", 160, 40);
     stage.world = Default::default();
     stage.act(Action::Snapshot);
@@ -246,9 +247,9 @@ fn one_decision_is_told() {
     }
 }
 
-/// Of a step that was begun anew one goes back through what led to now: who leads since, and what was there before the step.
+/// After a step restarts, the history has the new leader and the one from before the step.
 #[test]
-fn a_discarded_attempt_is_no_past() {
+fn a_discarded_attempt_is_dropped_from_the_history() {
     let mut stage = Stage::lab("en", 120, 40);
     stage.world = Default::default();
     stage.act(Action::Snapshot);
@@ -281,9 +282,9 @@ fn a_discarded_attempt_is_no_past() {
     assert_eq!(led, [Some("n3".to_owned()), Some("n1".to_owned())]);
 }
 
-/// Where something is decided the picture lingers, so that one can read what; a key ends that, and a step can do without.
+/// A key press ends the slow motion, and a step can disable it.
 #[test]
-fn a_decision_can_be_read() {
+fn the_diagram_slows_down_at_a_key_moment() {
     for lingers in [true, false] {
         let mut stage = Stage::lab("en", 120, 40);
         stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[view.at].lingers = lingers);
@@ -298,17 +299,16 @@ fn a_decision_can_be_read() {
                 break;
             }
         }
-        let (decided, now) =
-            ("Key moment: n3 wins a majority and leads term 2.", stage.ui.now);
+        let (decided, now) = ("Key moment: n3 wins a majority and leads term 2.", stage.ui.now);
         assert_eq!(stage.act(Action::Time(now + 1_900_000)).draw().contains(decided), lingers);
         assert_eq!(stage.press("x").typed(), "x");
         assert!(!stage.draw().contains(decided));
     }
 }
 
-/// Who asks why while the picture lingers asks about what it shows, and not about what has happened since.
+/// During slow motion, "why" explains the displayed moment rather than later events.
 #[test]
-fn what_is_seen_is_explained() {
+fn why_explains_the_displayed_moment() {
     let mut stage = Stage::lab("en", 120, 40);
     stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[view.at].lingers = true);
     stage.world = Default::default();
@@ -329,7 +329,7 @@ fn what_is_seen_is_explained() {
     );
 }
 
-/// Why a line was refused: what is down or cut at that moment.
+/// The page for a failed command lists the faults in effect at that moment.
 #[test]
 fn a_refusal_is_explained() {
     let mut story = super::moments::partition();
@@ -346,9 +346,10 @@ fn a_refusal_is_explained() {
     let seen = why(&story);
     assert!(seen.contains("SET a 1  (exit status 1)") && seen.contains("n1 -> n3  cut"), "{seen}");
     story.happens("shell", false, typed(0)).wait(30_000).happens("shell", false, typed(0));
-    assert!(!why(&story).contains("exit status"), "nobody asks about that any more");
+    assert!(!why(&story).contains("exit status"), "an old failure is no longer explained");
 
-    // Of a file: what was done to it and to the servers, and not what ended by itself.
+    // For a file, it lists the commands on that file and on the servers, but not processes that
+    // exited normally.
     let mut story = super::story::Story::new(super::story::BEGIN);
     let command = |text: &str| What::Command { text: text.into(), by: "lab".into(), refused: None };
     let types = |line: &str, status| What::Typed {
@@ -370,9 +371,10 @@ fn a_refusal_is_explained() {
         ["lab kill server2", "echo 1 >", "cat /mnt"].iter().all(|done| seen.contains(done)),
         "{seen}"
     );
-    assert_eq!(seen.matches("glfsh").count(), 1, "in the story alone: {seen}");
+    assert_eq!(seen.matches("glfsh").count(), 1, "only in the event list: {seen}");
 
-    // Of a volume: that too few of its bricks run, and who ended them, but not how the stage was set.
+    // For a volume, it reports the lost quorum and the commands that caused it, but not the step's
+    // setup.
     let mut story = super::storage::brick_down();
     story.happens("keeper", false, command("start server1"));
     let begun = story.events.last().map(|event| (event.seq, event.at));
@@ -391,9 +393,8 @@ fn a_refusal_is_explained() {
     assert!(!page.contains("lab start"), "{seen}");
 }
 
-/// Who asks why hears of the election that the picture shows, and not of the heartbeat behind it.
 #[test]
-fn what_was_decided_is_explained() {
+fn why_explains_the_election_rather_than_a_later_heartbeat() {
     let mut story = super::moments::election();
     story.state("n1", Role::Leader, 6, "n1", "won").raft(
         "n3",
@@ -405,8 +406,7 @@ fn what_was_decided_is_explained() {
     assert!(page.contains("leader") && !page.contains("commits"), "{seen}");
 }
 
-/// Who leads no more heard of a higher term, and that came from who stood for election; the times go on, and nothing comes behind its
-/// effect.
+/// The chain leads from the candidate to the deposed leader, and no cause appears after its effect.
 #[test]
 fn a_step_down_is_explained() {
     let mut story = super::story::story();
@@ -422,7 +422,7 @@ fn a_step_down_is_explained() {
     );
     hears(&mut story, "n2");
     story.message("n1", "n2", "AppendEntries", "term 2", false);
-    // A heartbeat comes of itself.
+    // A heartbeat has no cause.
     story.events.iter_mut().last().expect("it was sent").cause = None;
     story.message("n2", "n1", "AppendEntriesReply", "term 9", false);
     hears(&mut story, "n1");
@@ -434,10 +434,10 @@ fn a_step_down_is_explained() {
     assert_eq!(who.collect::<Vec<_>>(), ["n4", "n2", "n1"], "{seen}");
 }
 
-/// Who was cut off and steps down heard of the new term because the way was healed; what was done before this step led to it too, and
-/// the healing is none of what came later over that way.
+/// An isolated leader steps down because its link was healed, and faults from an earlier step are
+/// part of the chain. The heal is not a cause of later traffic on that link.
 #[test]
-fn a_healing_is_a_cause() {
+fn healing_a_link_is_a_cause() {
     let mut stage = Stage::lab("en", 120, 40);
     stage.world = Default::default();
     stage.act(Action::Snapshot);
@@ -512,10 +512,10 @@ fn a_healing_is_a_cause() {
     assert!(!pages[2].contains("lab heal"), "{}\n\n{}", pages[0], pages[2]);
 }
 
-/// Who could not win, and who won at last: the majority was lost by all that was down or cut then, and given back by the healing. What
-/// loses messages silences a leader too.
+/// The page lists all faults that cost the majority and the heal that restored it. A lossy link can
+/// also silence a leader.
 #[test]
-fn a_majority_is_a_cause() {
+fn losing_and_regaining_the_majority_are_causes() {
     let does = |story: &mut super::story::Story, text: &str, came: Vec<(&str, What)>| {
         let command = What::Command { text: text.into(), by: "lab".into(), refused: None };
         story.wait(3_000).happens("keeper", false, command);
@@ -560,7 +560,7 @@ fn a_majority_is_a_cause() {
             stage.world.apply(event);
             stage.act(Action::Time(event.at)).act(Action::Event(Arc::new(event.clone())));
         }
-        // The picture has caught up.
+        // Let the slow motion finish.
         let now = stage.ui.now;
         stage.act(Action::Time(now + 9_000_000)).press("<esc>y").draw()
     };
@@ -577,7 +577,7 @@ fn a_majority_is_a_cause() {
     let (candidate, why_not) = ("n4".into(), "already_voted".into());
     story.raft("n5", false, RaftEvent::Vote { term: 1, candidate, granted: false, why: why_not });
     does(&mut story, "kill n3", vec![("n3", kills())]);
-    // A vote that was refused before is not asked about any more.
+    // The earlier refused vote is no longer the subject.
     let done = ["lab kill n2", "lab cut n1", "lab kill n3"];
     in_order(&why(&story), &[&done[..], &["n3     killed", "at most 2 of 5"]].concat());
     stands(&mut story, 2, "election_timeout");
@@ -611,7 +611,7 @@ fn a_majority_is_a_cause() {
     stands(&mut story, 2, "election_timeout");
     in_order(&why(&story), &["lab drop --from n2", "candidate in term 2"]);
 
-    // Who has voted already says for whom.
+    // A refusal for `already_voted` shows the earlier vote.
     let mut story = super::moments::calm();
     story.state("n5", Role::Candidate, 2, "n5", "election_timeout");
     let (candidate, why_not) = ("n4".into(), "already_voted".into());
@@ -619,9 +619,8 @@ fn a_majority_is_a_cause() {
     in_order(&why(&story), &["n5     candidate in term 2", "n5     refuses"]);
 }
 
-/// The first cause is what one saw, and not how the course set the stage before.
 #[test]
-fn the_stage_is_no_cause() {
+fn the_setup_of_a_step_is_not_a_cause() {
     let mut story = super::story::story();
     let ended = |how: &str| What::Process(Process::Ended { how: how.into() });
     let command =

@@ -1,4 +1,4 @@
-//! The moments of storage: a brick of a volume is down while files are written, and containers share one image.
+//! Synthetic storage situations: volumes with faults, and containers that share one image.
 
 use terrarium::container::{ContainerEvent, Mounted, Room};
 use terrarium::lab::Picture;
@@ -21,7 +21,7 @@ fn begin() -> Story {
     story
 }
 
-/// Three servers; the first has met the second.
+/// Three servers, of which the first two are peers.
 pub fn strangers() -> Story {
     let mut story = begin();
     for (server, knows) in
@@ -36,7 +36,7 @@ pub fn strangers() -> Story {
     story
 }
 
-/// A started and mounted volume of three bricks.
+/// Adds a started and mounted volume of three bricks.
 fn volume(story: &mut Story, replica: usize) -> Volume {
     let brick = |slot: usize| Brick {
         host: format!("server{}", slot + 1),
@@ -72,15 +72,15 @@ fn volume(story: &mut Story, replica: usize) -> Volume {
     volume
 }
 
-/// A file of four bytes on a brick, which says that these bricks missed something of it.
+/// Returns a four-byte file whose changelog marks the bricks in `missed` as pending.
 fn file(path: &str, missed: &[usize]) -> File {
     let blame = |slot: &usize| (format!("gv0-client-{slot}"), Pending::of(Kind::Data, 1));
     let blame = missed.iter().map(blame).collect();
     File { path: path.into(), size: 4, known: true, blame, ..File::default() }
 }
 
-/// This lies on the bricks.
-fn lies(story: &mut Story, volume: &Volume, files: [Vec<File>; 3]) {
+/// Reports these files as the contents of the bricks.
+fn report_bricks(story: &mut Story, volume: &Volume, files: [Vec<File>; 3]) {
     let third = u32::MAX / 3;
     for ((i, list), brick) in (0..).zip(files).zip(&volume.bricks) {
         let files = Files {
@@ -96,18 +96,18 @@ fn lies(story: &mut Story, volume: &Volume, files: [Vec<File>; 3]) {
     }
 }
 
-/// Three copies of two files. server2 was killed; then photo was written anew, and valley for the first time.
+/// A replica 3 volume. After server2 was killed, `photo` was rewritten and `valley` was created.
 pub fn brick_down() -> Story {
     let mut story = begin();
     let volume = volume(&mut story, 3);
     let killed = What::Process(Process::Ended { how: "killed by SIGKILL".into() });
     story.wait(3_000).happens(&volume.bricks[1].name(), false, killed);
     let there = || vec![file("/photo", &[1]), file("/valley", &[1])];
-    lies(&mut story, &volume, [there(), vec![file("/photo", &[])], there()]);
+    report_bricks(&mut story, &volume, [there(), vec![file("/photo", &[])], there()]);
     story
 }
 
-/// Two copies of a file were written apart, and the third missed both.
+/// Two copies of a file were written independently, and the third missed both writes.
 pub fn split_brain() -> Story {
     let mut story = begin();
     let volume = volume(&mut story, 3);
@@ -115,11 +115,12 @@ pub fn split_brain() -> Story {
         vec![File { text: text.into(), ..file("/score", missed) }]
     };
     let files = [(&[1, 2][..], "3:1"), (&[], ""), (&[0, 1], "2:2")].map(score);
-    lies(&mut story, &volume, files);
+    report_bricks(&mut story, &volume, files);
     story
 }
 
-/// Files are spread over three bricks by the hashes of their names. One was renamed, and lies where its old name belongs.
+/// Files are distributed over three bricks by hash. One was renamed and is still on the brick for
+/// its old name.
 pub fn spread() -> Story {
     let mut story = begin();
     let volume = volume(&mut story, 1);
@@ -131,11 +132,11 @@ pub fn spread() -> Story {
         files[at].retain(|file| file.path != format!("/{name}"));
         files[at].push(file(&format!("/{name}"), &[]));
     }
-    lies(&mut story, &volume, files);
+    report_bricks(&mut story, &volume, files);
     story
 }
 
-/// Time is slow, and a write has come to two of three disks.
+/// Time is slowed down, and a write has reached two of three bricks.
 pub fn slow_write() -> Story {
     let mut story = begin();
     let names: Vec<String> = volume(&mut story, 3).bricks.iter().map(Brick::name).collect();
@@ -176,7 +177,8 @@ pub fn slow_write() -> Story {
     story
 }
 
-/// aufstest2 runs on the image and a writable layer of its own, in which it has written and removed; aufstest1 is the image.
+/// aufstest2 runs on the image aufstest1 plus its own writable branch, in which it has written and
+/// deleted files.
 pub fn one_image() -> Story {
     const AT: &str = "/var/lib/lxc/aufstest2/rootfs";
     let mut story = begin();
@@ -220,7 +222,7 @@ pub fn one_image() -> Story {
         whiteouts: whiteouts.into(),
     };
     let names = vec![
-        // Made anew past the union, beside its whiteout.
+        // Recreated directly in the branch, next to its whiteout.
         name("/srv", &[0], &[1], &[0]),
         name("/etc", &[0, 1], &[], &[]),
         name("/etc/hostname", &[0], &[1], &[]),
@@ -253,9 +255,9 @@ pub fn one_image() -> Story {
     story
 }
 
-/// A branch goes before the names that it had.
+/// The branch is removed before the list of names is updated.
 #[test]
-fn a_branch_is_taken_away() {
+fn removing_a_branch_does_not_break_the_diagram() {
     let mut story = one_image();
     let branches = story.events.iter().find_map(|event| match &event.what {
         What::Union(UnionEvent::Branches { branches, at, .. }) => {

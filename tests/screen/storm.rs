@@ -1,5 +1,5 @@
-//! Whatever a person and a world do, and however small the terminal becomes, the screen is drawn, and no key does harm by itself.
-//! `PROPTEST_CASES=20000` tries for minutes.
+//! A randomised test: the screen draws under any input and at any size, and no single key does
+//! harm. Set `PROPTEST_CASES=20000` for a run of several minutes.
 
 use std::sync::Arc;
 
@@ -12,9 +12,9 @@ use terrarium::tui::{Action, Effect};
 use super::support::Stage;
 use super::{moments, storage};
 
-/// Something that may come in.
+/// One random input.
 #[derive(Debug, Clone)]
-enum Gust {
+enum Input {
     Key(KeyEvent),
     Size(u16, u16),
     Shell(Vec<u8>),
@@ -38,32 +38,32 @@ fn key() -> impl Strategy<Value = KeyEvent> {
     (codes, modifiers).prop_map(|(code, modifiers)| KeyEvent::new(code, modifiers))
 }
 
-fn gust() -> impl Strategy<Value = Gust> {
+fn input() -> impl Strategy<Value = Input> {
     prop_oneof![
-        8 => key().prop_map(Gust::Key),
-        2 => (1..210u16, 1..60u16).prop_map(|(w, h)| Gust::Size(w, h)),
-        1 => (1..4u16, 1..4u16).prop_map(|(w, h)| Gust::Size(w, h)),
-        1 => prop::collection::vec(any::<u8>(), 0..40).prop_map(Gust::Shell),
-        1 => "(中|文|\\x1b\\[[0-9;]{0,5}[A-Zmhl]|[a-z ]){0,30}".prop_map(|s| Gust::Shell(s.into_bytes())),
-        1 => "[a-z中\\n]{0,20}".prop_map(Gust::Paste),
-        1 => (0..400usize).prop_map(Gust::World),
-        1 => (0..3_000_000u64).prop_map(Gust::Wait),
-        1 => "[a-z\\n]{0,200}".prop_map(Gust::Reply),
+        8 => key().prop_map(Input::Key),
+        2 => (1..210u16, 1..60u16).prop_map(|(w, h)| Input::Size(w, h)),
+        1 => (1..4u16, 1..4u16).prop_map(|(w, h)| Input::Size(w, h)),
+        1 => prop::collection::vec(any::<u8>(), 0..40).prop_map(Input::Shell),
+        1 => "(中|文|\\x1b\\[[0-9;]{0,5}[A-Zmhl]|[a-z ]){0,30}".prop_map(|s| Input::Shell(s.into_bytes())),
+        1 => "[a-z中\\n]{0,20}".prop_map(Input::Paste),
+        1 => (0..400usize).prop_map(Input::World),
+        1 => (0..3_000_000u64).prop_map(Input::Wait),
+        1 => "[a-z\\n]{0,200}".prop_map(Input::Reply),
     ]
 }
 
-/// As many cases as the environment says, else some seconds' worth.
+/// Returns the number of cases from the environment, or else enough for a few seconds.
 fn config() -> ProptestConfig {
     let cases = std::env::var("PROPTEST_CASES").ok().and_then(|n| n.parse().ok());
     ProptestConfig { cases: cases.unwrap_or(48), ..ProptestConfig::default() }
 }
 
-/// Whether something is done to the world or to the person's work.
+/// Returns whether an effect changes the world or leaves the lab.
 fn does(effect: &Effect) -> bool {
     matches!(effect, Effect::Send(_) | Effect::Quit | Effect::Leave { .. })
 }
 
-/// Whether work is thrown away.
+/// Returns whether an effect discards work.
 fn loses(effect: &Effect) -> bool {
     matches!(
         effect,
@@ -74,11 +74,11 @@ fn loses(effect: &Effect) -> bool {
 proptest! {
     #![proptest_config(config())]
 
-    /// No sequence of keys, sizes, output and events makes the screen fail to draw. Without Esc before it no key does anything to
-    /// the world, and none throws work away the first time.
+    /// No sequence of keys, sizes, output and events makes drawing panic. No key changes the world
+    /// without Esc, and none discards work without confirmation.
     #[test]
-    fn the_screen_stands_any_weather(
-        gusts in prop::collection::vec(gust(), 1..60),
+    fn the_screen_survives_random_input(
+        inputs in prop::collection::vec(input(), 1..60),
         chinese in any::<bool>(),
         about in prop::sample::select(vec![Picture::Cluster, Picture::Volume, Picture::Union, Picture::Container]),
     ) {
@@ -86,9 +86,9 @@ proptest! {
         let stories = events.map(|story| story.events).concat();
         let story = if about == Picture::Cluster { moments::partition() } else { storage::one_image() };
         let mut stage = Stage::storage(&story, about, if chinese { "zh-CN" } else { "en" }, 80, 24);
-        for gust in gusts {
-            match gust {
-                Gust::Key(key) => {
+        for input in inputs {
+            match input {
+                Input::Key(key) => {
                     let (lent, again) = (stage.ui.lent, stage.ui.again.is_some());
                     stage.effects.clear();
                     stage.act(Action::Key(key));
@@ -96,15 +96,15 @@ proptest! {
                     prop_assert!(again || !stage.effects.iter().any(loses), "{key:?}: {:?}", stage.effects);
                     &mut stage
                 }
-                Gust::Size(width, height) => stage.act(Action::Resize(width, height)),
-                Gust::Shell(bytes) => stage.act(Action::Shell(bytes)),
-                Gust::Paste(text) => stage.act(Action::Paste(text)),
-                Gust::Wait(us) => {
+                Input::Size(width, height) => stage.act(Action::Resize(width, height)),
+                Input::Shell(bytes) => stage.act(Action::Shell(bytes)),
+                Input::Paste(text) => stage.act(Action::Paste(text)),
+                Input::Wait(us) => {
                     let now = stage.ui.now + us;
                     stage.act(Action::Time(now))
                 }
-                Gust::Reply(text) => stage.act(Action::Replied(Ok(text))),
-                Gust::World(at) => {
+                Input::Reply(text) => stage.act(Action::Replied(Ok(text))),
+                Input::World(at) => {
                     let event = &stories[at % stories.len()];
                     stage.world.apply(event);
                     stage.act(Action::Event(Arc::new(event.clone())))

@@ -1,6 +1,7 @@
-//! A cluster that does not exist: the events of a story.
+//! Builds the events of a synthetic cluster.
 //!
-//! Five nodes; n1 leads term 2, replicates three entries; n5 is dead, the link n1 to n4 is cut, a message is held.
+//! In the default story, n1 leads five nodes in term 2 and replicates three entries. n5 is dead,
+//! the link between n1 and n4 is cut, and one message is held.
 
 use terrarium::raft::{EntryView, RaftEvent, Role};
 use terrarium::world::event::{Link, LinkRule, Message, Process};
@@ -9,7 +10,7 @@ use terrarium::world::{Event, What, World};
 /// Wall time of the first event, microseconds since the epoch.
 pub const BEGIN: u64 = 1_700_000_000_000_000;
 
-/// Writes a story event by event.
+/// A builder for a sequence of events.
 #[derive(Debug, Clone, Default)]
 pub struct Story {
     /// The events so far.
@@ -18,23 +19,23 @@ pub struct Story {
 }
 
 impl Story {
-    /// A story that begins at this wall time.
+    /// Starts a story at this wall time.
     pub fn new(at: u64) -> Self {
         Self { events: Vec::new(), at }
     }
 
-    /// Lets so many milliseconds pass.
+    /// Advances the time by `ms` milliseconds.
     pub fn wait(&mut self, ms: u64) -> &mut Self {
         self.at += ms * 1000;
         self
     }
 
-    /// The moment that the story has come to, wall time in microseconds.
+    /// Returns the current wall time of the story, in microseconds.
     pub fn now(&self) -> u64 {
         self.at
     }
 
-    /// Something happens to `who`, because of the event before if `caused`.
+    /// Adds an event from `who`. If `caused` is set, the previous event is its cause.
     pub fn happens(&mut self, who: &str, caused: bool, what: What) -> &mut Self {
         self.at += 1000;
         let seq = self.events.len() as u64 + 1;
@@ -44,12 +45,12 @@ impl Story {
         self
     }
 
-    /// A node tells this.
+    /// Adds a Raft event from node `who`.
     pub fn raft(&mut self, who: &str, caused: bool, happening: RaftEvent) -> &mut Self {
         self.happens(who, caused, What::Raft(happening))
     }
 
-    /// Node `who` starts with an empty log.
+    /// Starts node `who` with an empty log.
     pub fn boot(&mut self, who: &str, nodes: &[&str], pid: i32) -> &mut Self {
         let (role, machine) = ("node".into(), who.into());
         self.happens(who, false, What::Process(Process::Started { role, machine, pid }));
@@ -62,7 +63,7 @@ impl Story {
         )
     }
 
-    /// Node `who` takes a role.
+    /// Changes the role of node `who`.
     pub fn state(&mut self, who: &str, role: Role, term: u64, vote: &str, why: &str) -> &mut Self {
         let leader = (why == "found_leader" || why == "won").then(|| vote.to_owned());
         let (voted_for, why) = (Some(vote.to_owned()), why.to_owned());
@@ -73,12 +74,12 @@ impl Story {
         self
     }
 
-    /// Node `who`'s election timer starts.
+    /// Starts the election timer of node `who`.
     pub fn timer(&mut self, who: &str, ms: u64) -> &mut Self {
         self.raft(who, false, RaftEvent::Timer { timeout_us: ms * 1000 })
     }
 
-    /// An entry is appended by node `who`.
+    /// Appends an entry to the log of node `who`.
     pub fn append(&mut self, who: &str, index: u64, term: u64, text: &str) -> &mut Self {
         self.raft(
             who,
@@ -87,7 +88,7 @@ impl Story {
         )
     }
 
-    /// A message leaves; it arrives if `arrives`.
+    /// Sends a message, and delivers it if `arrives` is set.
     pub fn message(
         &mut self,
         from: &str,
@@ -111,7 +112,7 @@ impl Story {
         self
     }
 
-    /// The picture that the events add up to.
+    /// Returns the world after all events.
     pub fn world(&self) -> World {
         let mut world = World { speed: 1.0, ..World::default() };
         self.events.iter().for_each(|e| world.apply(e));
@@ -122,7 +123,7 @@ impl Story {
 /// The nodes of the story.
 pub const NODES: [&str; 5] = ["n1", "n2", "n3", "n4", "n5"];
 
-/// The whole story; its last event is the moment to look at.
+/// Returns the default story.
 pub fn story() -> Story {
     let mut story = Story::new(BEGIN);
     story.happens("keeper", false, What::Opened { name: "raft-election".into(), seed: 7 });

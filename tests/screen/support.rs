@@ -1,5 +1,4 @@
-//! A screen on a stage: the synthetic world, a lab of the tests' own, a shell that writes what bash would, and what would
-//! be seen.
+//! A test harness for the screen: a synthetic world, a test lab, a fake shell and a text rendering.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -20,17 +19,17 @@ use terrarium::world::World;
 
 use super::story::{Story, story};
 
-/// A screen, its world, and what it asked for.
+/// A screen, its world and its effects.
 pub struct Stage {
-    /// What the person looks at.
+    /// The state of the screen.
     pub ui: Ui,
     pub world: World,
-    /// Everything that was asked of the driver.
+    /// The effects returned so far.
     pub effects: Vec<Effect>,
 }
 
 impl Stage {
-    /// The list of labs.
+    /// Opens the list of labs.
     pub fn list(language: &str, width: u16, height: u16) -> Self {
         let story = story();
         let world = story.world();
@@ -47,7 +46,7 @@ impl Stage {
         Self { ui, world, effects: Vec::new() }
     }
 
-    /// The lab's screen: the third step, its question open, a shell with an empty prompt.
+    /// Opens the third step of the test lab, with its question open and an empty prompt.
     pub fn lab(language: &str, width: u16, height: u16) -> Self {
         let mut stage = Self::list(language, width, height);
         stage.ui.place = Place::Lab("election".into());
@@ -66,7 +65,7 @@ impl Stage {
         stage
     }
 
-    /// The last moment of a story in a lab that is about `about`, where nothing is asked.
+    /// Shows the end of a story in a lab about `about`, without a question.
     pub fn storage(story: &Story, about: Picture, language: &str, width: u16, height: u16) -> Self {
         let mut stage = Self::moment(story, language, width, height);
         stage.lesson(|view| {
@@ -76,7 +75,7 @@ impl Stage {
         stage
     }
 
-    /// The picture of a story's last moment, in the lab's screen.
+    /// Shows the end of a story in the test lab.
     pub fn moment(story: &Story, language: &str, width: u16, height: u16) -> Self {
         let mut stage = Self::lab(language, width, height);
         (stage.world, stage.ui.now) = (story.world(), story.now());
@@ -84,7 +83,7 @@ impl Stage {
         stage
     }
 
-    /// The grounds on which this text stands, one for each time that it is seen.
+    /// Returns the background colour of each occurrence of `text`.
     pub fn grounds(&self, text: &str) -> Vec<Color> {
         let buffer = self.buffer();
         let row = |y| (0..buffer.area.width).map(|x| buffer[(x, y)].symbol()).collect::<String>();
@@ -97,14 +96,14 @@ impl Stage {
         found.map(|(x, y)| buffer[(u16::try_from(x).unwrap_or(0), y)].bg).collect()
     }
 
-    /// The lesson changes.
+    /// Applies a change to the view of the lab.
     pub fn lesson(&mut self, change: impl FnOnce(&mut View)) -> &mut Self {
         let mut view = View::clone(self.ui.lesson.as_ref().expect("a lab is open"));
         change(&mut view);
         self.act(Action::Lesson(Arc::new(view)))
     }
 
-    /// The open question is answered.
+    /// Answers the open question.
     pub fn answered(&mut self, choice: &str) -> &mut Self {
         let answer = Answered { choice: choice.into(), ..Answered::default() };
         self.lesson(|view| {
@@ -117,27 +116,27 @@ impl Stage {
         })
     }
 
-    /// The shell writes, and a second goes by.
+    /// Feeds output from the shell, then advances the time by one second.
     pub fn shell(&mut self, text: &str) -> &mut Self {
         self.act(Action::Shell(text.as_bytes().to_vec()));
         self.act(Action::Time(self.ui.now + 1_000_000))
     }
 
-    /// What was typed into the shell since this was asked last.
+    /// Returns the text sent to the shell since the last call, and clears all effects.
     pub fn typed(&mut self) -> String {
         let bytes =
             self.effects.drain(..).flat_map(|e| if let Effect::Type(b) = e { b } else { vec![] });
         String::from_utf8(bytes.collect()).expect("what was typed")
     }
 
-    /// Something comes in.
+    /// Applies an action.
     pub fn act(&mut self, action: Action) -> &mut Self {
         let effects = update(&mut self.ui, &self.world, action);
         self.effects.extend(effects);
         self
     }
 
-    /// Keys are pressed: characters one by one, or a name in `<>`.
+    /// Presses keys. Special keys are named in angle brackets: `<esc>`.
     pub fn press(&mut self, keys: &str) -> &mut Self {
         let mut rest = keys;
         while let Some(c) = rest.chars().next() {
@@ -151,17 +150,17 @@ impl Stage {
         self
     }
 
-    /// The cells.
+    /// Draws the screen and returns its cells.
     pub fn buffer(&self) -> Buffer {
         self.on(self.ui.size)
     }
 
-    /// The cells of a terminal of this size, which the screen may not know of yet.
+    /// Draws on a terminal of this size, which may differ from the size that the screen knows.
     pub fn on(&self, size: (u16, u16)) -> Buffer {
         cells(&self.world, &self.ui, size)
     }
 
-    /// What is seen, as text.
+    /// Draws the screen and returns its text.
     pub fn draw(&self) -> String {
         drawn(&self.world, &self.ui)
     }
@@ -174,7 +173,7 @@ fn cells(world: &World, ui: &Ui, (width, height): (u16, u16)) -> Buffer {
     terminal.backend().buffer().clone()
 }
 
-/// What is seen of a world, as text.
+/// Draws a world and returns the text.
 pub fn drawn(world: &World, ui: &Ui) -> String {
     let buffer = cells(world, ui, ui.size);
     let mut text = String::new();

@@ -1,4 +1,4 @@
-//! The story: what happened and is worth telling, the newest last. [`chain`] tells why.
+//! The event list: the notable events, the newest last.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -14,23 +14,24 @@ use crate::tui::width::{clip, columns, left};
 use crate::tui::wrap::wrap;
 use crate::world::Event;
 
-/// From this width on an event has columns for its time and its name.
+/// The minimum width at which the time and the reporter get their own columns.
 const WIDE: usize = 54;
 
-/// Draws the story.
+/// Draws the event list.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     ground(scene, area, buffer, scene.pane());
     let inside = margin(area);
     put(buffer, inside, inside.x, inside.y, &scene.tr("pane-events"), scene.of(Paint::Bright));
     let gap = if inside.height > 8 { 2 } else { 1 };
-    let room = Rect { y: inside.y + gap, height: inside.height.saturating_sub(gap), ..inside };
-    for (line, y) in lines(scene, room.width.into(), room.height.into()).iter().zip(room.top()..) {
-        put_line(buffer, room, y, line);
+    let space = Rect { y: inside.y + gap, height: inside.height.saturating_sub(gap), ..inside };
+    for (line, y) in lines(scene, space.width.into(), space.height.into()).iter().zip(space.top()..)
+    {
+        put_line(buffer, space, y, line);
     }
 }
 
 fn lines(scene: &Scene<'_>, width: usize, height: usize) -> Vec<Line<'static>> {
-    // How the stage was set is nobody's story.
+    // Hide the events of the step's setup.
     let set = if scene.past { 0 } else { scene.begun().0 };
     let mut story: Vec<&Event> =
         scene.world.recent.iter().filter(|e| e.seq > set && is_story(e)).collect();
@@ -51,7 +52,7 @@ fn lines(scene: &Scene<'_>, width: usize, height: usize) -> Vec<Line<'static>> {
     lines.into_iter().flatten().skip(rows.saturating_sub(height)).collect()
 }
 
-/// One event where there is no room for columns: it is broken, not cut.
+/// Formats an event for a narrow pane, where it is wrapped instead of cut off.
 fn short_line(scene: &Scene<'_>, event: &Event) -> Line<'static> {
     let (paint, text) = describe(&scene.ui.texts, event);
     let seconds = event.began().saturating_sub(scene.world.began) / 1_000_000;
@@ -63,12 +64,13 @@ fn short_line(scene: &Scene<'_>, event: &Event) -> Line<'static> {
     ])
 }
 
-/// Columns for the names of who reported these events.
+/// Returns the width of the column for the reporters of these events.
 pub(crate) fn names<'a>(events: impl Iterator<Item = &'a Event>, width: usize) -> usize {
     events.map(|e| columns(short(&e.who))).max().unwrap_or(0).clamp(6, (width / 4).clamp(6, 32))
 }
 
-/// A reporter's name, without what its events tell anyway; none where it is the world itself, or a person.
+/// Shortens a reporter's name by dropping parts that its events repeat. The keeper and the shell
+/// have no name.
 fn short(who: &str) -> &str {
     let who = who.trim_end_matches("/glusterd");
     if matches!(who, "keeper" | "shell") {
@@ -78,17 +80,17 @@ fn short(who: &str) -> &str {
     }
 }
 
-/// One event: when (as the world's clock shows it), who (in so many columns), what.
+/// Formats an event as time, reporter (in `names` columns) and description.
 pub(crate) fn line(scene: &Scene<'_>, event: &Event, names: usize, width: usize) -> Line<'static> {
     let (paint, text) = describe(&scene.ui.texts, event);
     let ms = event.began().saturating_sub(scene.world.began) / 1000;
     let when = format!("{:>3}:{:02}.{:03}", ms / 60_000, ms / 1000 % 60, ms % 1000);
     let who = left(short(&event.who), names);
-    let room = width.saturating_sub(13 + names);
+    let space = width.saturating_sub(13 + names);
     Line::from(vec![
         scene.span(Paint::Dim, format!("{when}  ")),
         scene.span(Paint::Bright, format!("{who} ")),
-        scene.span(paint, clip(&text, room)),
+        scene.span(paint, clip(&text, space)),
     ])
 }
 

@@ -1,5 +1,5 @@
-//! The guide: what the step tells, its commands, the question that is open, and what the checks saw. Beside the picture it is
-//! whole ([`lines`]); where there is no room for that it is what to do now ([`brief`]).
+//! The guide: the text of the step, its commands, the open question and the results of its checks.
+//! A wide terminal shows all of it ([`page`]); a narrow one shows only the next action ([`brief`]).
 
 mod demo;
 mod markdown;
@@ -24,7 +24,7 @@ pub use demo::{asks, rows as hall};
 pub use markdown::markdown;
 use markdown::{Turn, behind, command};
 
-/// Draws the guide in its place. What one answers is always seen, whatever is told over it.
+/// Draws the guide. The open question is always visible, however long the text above it is.
 pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     if area.is_empty() {
         return;
@@ -34,12 +34,12 @@ pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let (told, asked) = brief(scene, area.width, area.height);
     let inside = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
-    let room = area.height.saturating_sub(u16::try_from(asked.len()).unwrap_or(u16::MAX));
-    scrolled(scene, &told, 0, Rect { height: room, ..inside }, buffer);
-    put_lines(buffer, Rect { y: area.y + room, height: area.height - room, ..inside }, &asked);
+    let space = area.height.saturating_sub(u16::try_from(asked.len()).unwrap_or(u16::MAX));
+    scrolled(scene, &told, 0, Rect { height: space, ..inside }, buffer);
+    put_lines(buffer, Rect { y: area.y + space, height: area.height - space, ..inside }, &asked);
 }
 
-/// Draws the whole guide.
+/// Draws the full guide.
 pub fn page(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     ground(scene, area, buffer, Paint::Pane);
     let (text, lines, now) = parts(scene, area);
@@ -52,13 +52,13 @@ pub fn page(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     put_lines(buffer, below, &lines[now]);
 }
 
-/// How many rows are seen of the text in its place, and how many it has.
+/// Returns the number of visible lines of the guide in `area` and its total number of lines.
 pub fn extent(scene: &Scene<'_>, area: Rect) -> (usize, usize) {
     let (text, lines, _) = parts(scene, area);
     (text.height.into(), lines.len())
 }
 
-/// Whether there is more of the guide than is seen.
+/// Returns whether part of the guide is out of view.
 pub fn has_more(scene: &Scene<'_>) -> bool {
     let area = scene.ui.layout(scene.world).guide;
     scene.ui.is_narrow() || area.is_empty() || {
@@ -67,13 +67,14 @@ pub fn has_more(scene: &Scene<'_>) -> bool {
     }
 }
 
-/// The first line that is seen.
+/// Returns the index of the first visible line.
 fn scroll(scene: &Scene<'_>) -> usize {
     if scene.ui.page == Some(Over::Guide) { scene.ui.scroll } else { scene.ui.guide_scroll }
 }
 
-/// The place of the text, the text, and those of its lines that stand below it as well, where they are out of sight: what one answers,
-/// and until one reads on what is new.
+/// Returns the area for the text, its lines, and the range of lines to pin below it because they
+/// are out of view. The open question is always pinned, and new feedback is pinned until the user
+/// scrolls.
 fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usize>) {
     let inside = margin(area);
     let (lines, [matters, asks]) = whole(scene, inside.width.into());
@@ -82,16 +83,16 @@ fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usiz
     let now = match () {
         () if matters.is_empty() || scroll > 0 || scene.ui.page == Some(Over::Guide) => asks,
         () if asks.is_empty() => matters,
-        // Over the question as many paragraphs as there is room for, or else the end of one.
+        // Above the question, pin as many whole paragraphs as fit, or else the end of one.
         () => {
-            let room = asks.end.saturating_sub(most).clamp(matters.start, asks.start);
-            (room..asks.start).find(|row| *row > 0 && lines[row - 1].width() == 0).unwrap_or(room)
+            let space = asks.end.saturating_sub(most).clamp(matters.start, asks.start);
+            (space..asks.start).find(|row| *row > 0 && lines[row - 1].width() == 0).unwrap_or(space)
                 ..asks.end
         }
     };
     let now = now.start.min(lines.len())..now.end.min(lines.len());
     let first = scroll.min((lines.len() + 1).saturating_sub(height));
-    // Its last row may tell that there is more.
+    // The last row may be used for the "more lines" note.
     let last = (first + height).saturating_sub(usize::from(lines.len() > first + height));
     if lines.len() <= height
         || height < 4
@@ -105,7 +106,8 @@ fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usiz
     (text, lines, now.start..now.start + rows)
 }
 
-/// The step in short, for so many columns and rows: what it is about and what matters now, and the question that one answers.
+/// Returns the short guide for an area of this size as two parts: the summary with any feedback,
+/// and the open question.
 pub fn brief(
     scene: &Scene<'_>,
     width: u16,
@@ -132,7 +134,7 @@ pub fn brief(
     if matter == Some(Matter::Returned) {
         page.markdown(&lesson.returned(lang).unwrap_or_default());
     }
-    // The first paragraph if two rows hold it, or else its first sentence.
+    // Use the first paragraph if it fits in two rows, or else its first sentence.
     let about = |text: &str| {
         let lines = behind(title.clone(), text, &scene.ui.theme, page.width);
         lines.into_iter().take_while(|line| line.width() > 0).collect::<Vec<_>>()
@@ -168,21 +170,21 @@ pub fn brief(
     open.iter().for_each(|question| page.question_in_rows(question));
     let asked = page.lines.split_off(told);
     if told + asked.len() > height.into() {
-        // What was read gives way to what is new.
+        // Drop the summary, which the user has read, to make space for the feedback.
         page.lines.drain(read);
     }
     (page.lines, asked)
 }
 
-/// The first sentence of a text.
+/// Returns the first sentence of a text.
 fn sentence(text: &str) -> &str {
     let ends = [(". ", 1), (".\n", 1), ("。", 3), ("\n\n", 0), (":\n", 0), ("：\n", 0)];
     let end = ends.iter().filter_map(|(end, keep)| text.find(end).map(|at| at + keep)).min();
     &text[..end.unwrap_or(text.len())]
 }
 
-/// The whole guide, and which of its lines matter now: what was asked for or came last, and the open question. Once the step is
-/// passed it is what the step meant, and no more what was to do.
+/// Returns the lines of the full guide and two ranges in them: the latest feedback and the open
+/// question. Once the step is passed, the debrief replaces the instructions.
 fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>; 2]) {
     if let Some(playground) = scene.ui.playground {
         let text =
@@ -211,7 +213,7 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
         let next = lesson.next_command(lang).filter(|_| lesson.doubt.is_none());
         page.commands(&lesson.commands(lang), next.as_ref());
     }
-    // What is new stands next to what is asked.
+    // Put the latest answer last, next to the open question.
     let is_new = |question: &QuestionLine| matter == Some(Matter::Answer(question.id.clone()));
     let mut said: Vec<&QuestionLine> = questions
         .iter()
@@ -220,7 +222,7 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
     said.sort_by_key(|question| is_new(question));
     for question in said {
         let first = page.begin();
-        // Who has just answered knows the question.
+        // Do not repeat the question that was just answered.
         if !is_new(question) {
             page.ask(question);
         }
@@ -250,7 +252,7 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
         let first = page.begin();
         page.question_in_rows(question);
         page.word(question, true);
-        // One that is answered is seen as long as that is new.
+        // An answered question stays pinned only while its answer is new.
         if scene.ui.open_question().is_some() {
             asks = first..page.lines.len();
         } else if is_new(question) {
@@ -267,14 +269,14 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
     (page.lines, [matters, asks])
 }
 
-/// What was chosen, in words.
+/// Returns the text of the chosen answer.
 fn chosen(question: &QuestionLine) -> &str {
     let chosen =
         question.choices.iter().find(|(choice, _)| question.chosen.as_ref() == Some(choice));
     chosen.map_or("", |(_, text)| text)
 }
 
-/// The lines that are written so far.
+/// Builds the lines of the guide.
 struct Page<'a> {
     scene: &'a Scene<'a>,
     width: usize,
@@ -282,7 +284,7 @@ struct Page<'a> {
 }
 
 impl Page<'_> {
-    /// Begins a paragraph; gives its first line.
+    /// Starts a paragraph and returns the index of its first line.
     fn begin(&mut self) -> usize {
         self.gap();
         self.lines.len()
@@ -304,7 +306,7 @@ impl Page<'_> {
         self.lines.extend(markdown(text, &self.scene.ui.theme, self.width));
     }
 
-    /// Why the last check failed.
+    /// Adds the reason why the last check failed.
     fn reason(&mut self, lesson: &View) {
         let lang = self.scene.ui.texts.lang();
         if lesson.mistake.is_none() {
@@ -317,7 +319,7 @@ impl Page<'_> {
         self.markdown(&lesson.mistake(lang).unwrap_or_default());
     }
 
-    /// The step's commands in their turn; what the next one is for, or waits for, stands over it.
+    /// Adds the step's commands, with the description of the next one above it.
     fn commands(&mut self, commands: &[CommandLine], next: Option<&CommandLine>) {
         let at = commands.iter().position(|one| next == Some(one));
         let here = at.or_else(|| commands.iter().position(|one| !one.done && one.waits));
@@ -335,15 +337,16 @@ impl Page<'_> {
         }
     }
 
-    /// The word on an answer, and why it is so; of one that has not come out, if there is `room`, what to do.
-    fn word(&mut self, question: &QuestionLine, room: bool) {
+    /// Adds the feedback on an answer. If the answer cannot be checked yet and `full` is set, also
+    /// says what to do next.
+    fn word(&mut self, question: &QuestionLine, full: bool) {
         let (scene, choice) = (self.scene, chosen(question));
         match &question.outcome {
             Outcome::AsSaid(_) => {
                 self.behind(scene.span(Paint::Good, format!("✓ {choice}  ")), &question.because)
             }
             Outcome::NotYet(to_do) => {
-                let then = if room { to_do.as_str() } else { "" };
+                let then = if full { to_do.as_str() } else { "" };
                 let noted = scene.ui.texts.with("question-noted", &[("then", then.into())]);
                 self.behind(scene.span(Paint::Bright, format!("{choice}  ")), &noted);
             }
@@ -351,19 +354,20 @@ impl Page<'_> {
         }
     }
 
-    /// What there is to say of an answer, behind a word on it.
+    /// Adds Markdown text after a label.
     fn behind(&mut self, said: Span<'static>, text: &str) {
         self.lines.extend(behind(said, text, &self.scene.ui.theme, self.width));
     }
 
-    /// A digit that answers, and its choice; each that was said and came out otherwise is crossed.
+    /// Returns the digit and the text of a choice. Earlier wrong answers get a cross.
     fn choice(
         &self,
         question: &QuestionLine,
         digit: char,
         (choice, text): &(String, String),
     ) -> [Span<'static>; 2] {
-        // Before a hall all are bright until one is chosen, and look like keys only while they are.
+        // In presentation mode all choices are bright until one is chosen. The digits look like
+        // keys only while they work.
         let chosen = question
             .chosen
             .as_ref()
@@ -380,7 +384,7 @@ impl Page<'_> {
         let ground = if is_lit { self.scene.on(front, back) } else { self.scene.of(ink) };
         let thin = if self.scene.ui.hall.is_some() { Modifier::BOLD } else { Modifier::empty() };
         let ink = ratatui::style::Style { add_modifier: thin, ..self.scene.of(ink) };
-        // A number that is its own digit stands there once.
+        // Do not repeat the digit if the choice starts with it.
         let rest =
             text.strip_prefix(digit).filter(|rest| !rest.starts_with(|c: char| c.is_ascii_digit()));
         let text = rest.map_or(text.as_str(), str::trim_start);
@@ -389,7 +393,7 @@ impl Page<'_> {
         [Span::styled(format!(" {digit} "), lit(ground)), Span::styled(text, ink)]
     }
 
-    /// The question, and what speaks against the answer if it is wrong; those of before are crossed.
+    /// Adds the question and, after a wrong answer, the explanation of why it is wrong.
     fn ask(&mut self, question: &QuestionLine) {
         let first = self.lines.len();
         self.markdown(&question.ask);
@@ -408,14 +412,16 @@ impl Page<'_> {
         }
     }
 
-    /// A question and its choices: in one row if they fit, else in a row each, or where there is little room one behind the other.
+    /// Adds a question and its choices. The choices share a row if they all fit or if the terminal
+    /// is narrow; otherwise each gets its own row.
     fn question_in_rows(&mut self, question: &QuestionLine) {
         self.ask(question);
         let choices = question.choices.iter().zip(digits(question));
         let choices: Vec<_> =
             choices.map(|(choice, digit)| self.choice(question, digit, choice)).collect();
         let needs = |choice: &[Span<'_>; 2]| 3 + choice.iter().map(Span::width).sum::<usize>();
-        // They stand behind the question if all fit there; behind an explanation, and before a hall, never.
+        // The choices follow the question on its row if they fit, but never after an explanation or
+        // in presentation mode.
         let all = choices.iter().map(needs).sum::<usize>().saturating_sub(3);
         let is_told =
             self.scene.ui.hall.is_some() || matches!(question.outcome, Outcome::Otherwise(_));
@@ -454,7 +460,7 @@ impl Page<'_> {
         }
     }
 
-    /// Markdown behind a mark of two columns.
+    /// Adds Markdown text with a hanging indent, after a mark of two columns.
     fn hanging(&mut self, mark: Span<'static>, text: &str) {
         let lines = markdown(text, &self.scene.ui.theme, self.width.saturating_sub(2));
         for (i, mut line) in lines.into_iter().enumerate() {

@@ -1,5 +1,6 @@
-//! The panes: one file each, all in one table ([`PANES`]). A pane is a function of the world, and nothing in it is focused:
-//! the keyboard is the shell's. [`order`] says which deserve a place, [`super::layout`] how many places there are.
+//! The panes, listed in [`PANES`]. Each pane is a function of the world. No pane has keyboard
+//! focus, because typing goes to the shell. [`order`] ranks the panes, and [`super::layout`]
+//! decides how many are shown.
 
 pub mod events;
 pub mod guide;
@@ -18,7 +19,7 @@ pub use crate::diagram::canvas::fill;
 use crate::world::World;
 
 impl PaneId {
-    /// Its row in the table.
+    /// Returns the entry of this pane in [`PANES`].
     pub fn pane(self) -> &'static Pane {
         PANES.iter().find(|p| p.id == self).expect("every pane has a row")
     }
@@ -27,9 +28,9 @@ impl PaneId {
 /// One pane.
 pub struct Pane {
     pub id: PaneId,
-    /// Whether the world has something for it.
+    /// Returns whether the world contains anything for the pane to show.
     pub matters: fn(&World) -> bool,
-    /// Fills its place.
+    /// Draws the pane.
     pub draw: fn(&Scene<'_>, Rect, &mut Buffer),
 }
 
@@ -41,7 +42,7 @@ const fn pane(
     Pane { id, matters, draw }
 }
 
-/// The panes in the order in which they deserve a place.
+/// All panes, the most important first.
 pub const PANES: &[Pane] = &[
     pane(PaneId::Cluster, |world| has_content(PaneId::Cluster, world), picture::raft),
     pane(PaneId::Log, |world| has_content(PaneId::Log, world), picture::log),

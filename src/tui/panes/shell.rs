@@ -1,4 +1,5 @@
-//! The shell: the cells of a real terminal ([`crate::tui::shell`]), and in its prompt, in grey, what the guide offers.
+//! The shell pane: the cells of the emulated terminal ([`crate::tui::shell`]), with the guide's
+//! suggestion in grey at the prompt.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -46,8 +47,8 @@ pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// The rest of what the guide offers, behind the cursor: less with each letter that is typed, and nothing once something else
-/// is. What has no room ends in dots: Tab takes all of it.
+/// Draws the untyped rest of the suggestion after the cursor. It disappears once the input differs
+/// from it. A suggestion that does not fit ends in dots, but Tab still inserts all of it.
 fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut Buffer) {
     let out = || scene.ui.shell.is_another().then(|| (String::new(), Offer::Wait("offer-exit")));
     let Some((typed, offer)) = scene.ui.shell.prompt().zip(scene.ui.offer()).or_else(out) else {
@@ -66,10 +67,10 @@ fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut
     else {
         return;
     };
-    let room = usize::from(area.right() - x)
+    let space = usize::from(area.right() - x)
         + usize::from(area.width) * usize::from(area.bottom() - y - 1);
-    if columns(&rest) + 7 > room {
-        rest = format!("{}⋅⋅", head(&rest, room.saturating_sub(9)));
+    if columns(&rest) + 7 > space {
+        rest = format!("{}⋅⋅", head(&rest, space.saturating_sub(9)));
     }
     for c in rest.chars() {
         if x >= area.right() {
@@ -90,7 +91,7 @@ fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut
     }
 }
 
-/// Where the shell's cursor stands on the screen, if it is to be seen.
+/// Returns the screen position of the shell's cursor, if it is visible.
 pub fn cursor(ui: &Ui, area: Rect) -> Option<(u16, u16)> {
     let screen = ui.shell.screen().filter(|s| !s.hide_cursor() && s.scrollback() == 0)?;
     let (row, column) = screen.cursor_position();

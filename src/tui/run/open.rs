@@ -16,26 +16,26 @@ use crate::tui::screen_state::Place;
 use crate::world::World;
 use crate::world::client::Client;
 
-use super::{Due, Gone, Loop, Mail, UnboundedSender, watch};
+use super::{Due, EventLoop, Gone, Mail, UnboundedSender, watch};
 
 const PLAYGROUND_SETUP: &str = include_str!("../../../assets/playground.sh");
 /// How long that script may run.
 const SETUP_LIMIT: Duration = Duration::from_secs(120);
 
-/// A lab that is open.
+/// An open lab, or the playground.
 pub(super) struct Lab {
-    /// The line to its world.
+    /// The connection to its world.
     pub client: Client,
-    /// Its life under the person's hands.
+    /// Its session. The playground has none.
     pub session: Option<Session>,
     /// An error that did not prevent the world from opening.
     pub warning: Option<String>,
-    /// The words that lead into it.
+    /// The command prefix that runs a command inside its world.
     pub inside: Vec<OsString>,
 }
 
 impl Lab {
-    /// The person wishes this. Never waits.
+    /// Passes a request to the session without blocking.
     pub fn wish(&self, wish: &Wish) {
         let Some(session) = &self.session else { return };
         match wish {
@@ -52,15 +52,16 @@ impl Lab {
     }
 }
 
-impl Loop {
-    /// Opens a lab, on a thread of its own. `anew`: without its progress and its world, once what holds them is gone.
-    pub(super) fn open(&mut self, lab: &str, anew: Option<Option<Lab>>) {
+impl EventLoop {
+    /// Opens a lab on another thread. If `reset` is set, first drops the lab inside it (if any),
+    /// then resets the progress and deletes the world.
+    pub(super) fn open(&mut self, lab: &str, reset: Option<Option<Lab>>) {
         self.opening += 1;
         let (host, mail, opening) = (Arc::clone(&self.host), self.mail.clone(), self.opening);
         if lab == playground::ID {
             std::thread::spawn(move || {
                 let outcome = caught(|| {
-                    if let Some(closing) = anew {
+                    if let Some(closing) = reset {
                         drop(closing);
                         host.ask(&Request::Reset(playground::ID.into()))?;
                     }
@@ -74,7 +75,7 @@ impl Loop {
         let step = self.demo.as_mut().and_then(|demo| demo.step.take());
         std::thread::spawn(move || {
             let outcome = caught(|| {
-                if let Some(closing) = anew {
+                if let Some(closing) = reset {
                     drop(closing);
                     let mut progress = load_progress(&lab.id)?;
                     progress.reset();
@@ -111,7 +112,8 @@ impl Loop {
         }
     }
 
-    /// The lab's world is gone, or never came. A demo has no list to go back to.
+    /// Handles a world that has stopped or failed to open. A demo exits, because it has no list to
+    /// return to.
     pub(super) fn lost(&mut self, why: String) -> io::Result<()> {
         self.close();
         match self.demo {
@@ -120,7 +122,8 @@ impl Loop {
         }
     }
 
-    /// Leaves the lab, unless something runs in the shell and the person was not asked yet.
+    /// Leaves the lab. If a program is running in the shell, asks for confirmation first, unless
+    /// `sure` is set.
     pub(super) fn leave(&mut self, sure: bool) -> io::Result<()> {
         if let Some(what) = self.pty.as_ref().and_then(super::Pty::busy).filter(|_| !sure) {
             return self.act(Action::Busy(what));
@@ -134,7 +137,8 @@ impl Loop {
         self.list()
     }
 
-    /// Lets go of everything that belongs to the lab. A lesson may have to wait for its last check: elsewhere.
+    /// Releases everything that belongs to the lab. The session is dropped on another thread,
+    /// because it may wait for a running check.
     pub(super) fn close(&mut self) {
         self.opening += 1;
         self.pty = None;
@@ -143,14 +147,14 @@ impl Loop {
         std::thread::spawn(move || drop(lab));
     }
 
-    /// Begins a lab anew, for a hall.
+    /// Restarts a lab in presentation mode.
     pub(super) fn show(&mut self, lab: String) {
         self.ui.card = self.course.labs.iter().position(|one| one.id == lab).unwrap_or(0);
         (self.ui.hall, self.ui.place) = (Some(Hall::default()), Place::Lab(lab));
         self.reset();
     }
 
-    /// Forgets the lab's progress and its world, and opens both anew.
+    /// Resets the lab's progress and world, and reopens it.
     pub(super) fn reset(&mut self) {
         let Place::Lab(lab) = self.ui.place.clone() else { return };
         self.ui.place = Place::Opening(lab.clone());
@@ -161,7 +165,8 @@ impl Loop {
     }
 }
 
-/// Does what may fail, a broken promise inside included: then the screen is told, and does not wait for ever.
+/// Runs `work` and converts a panic into an error, so that the screen does not wait forever for a
+/// result.
 pub(super) fn caught<T>(work: impl FnOnce() -> Result<T, String>) -> Result<T, String> {
     let outcome = std::panic::catch_unwind(std::panic::AssertUnwindSafe(work));
     outcome.unwrap_or_else(|panic| {
@@ -173,7 +178,7 @@ pub(super) fn caught<T>(work: impl FnOnce() -> Result<T, String>) -> Result<T, S
     })
 }
 
-/// Opens the world, and the lab in it.
+/// Opens a lab's world and starts its session.
 fn begin(
     host: &Host,
     lab: &Arc<lab::Lab>,
@@ -237,9 +242,8 @@ fn connect(
 mod tests {
     use super::caught;
 
-    /// A broken promise becomes an outcome like any other.
     #[test]
-    fn a_panic_is_an_outcome() {
+    fn a_panic_becomes_an_error() {
         let broken = || -> Result<(), String> { panic!("no {}", "lab") };
         assert!(caught(broken).unwrap_err().ends_with("no lab"));
         assert_eq!(caught(|| Ok(1)), Ok(1));

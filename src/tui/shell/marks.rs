@@ -1,43 +1,43 @@
-//! Cuts what the shell writes at the marks of its prompt (OSC 133, made by `assets/lab.bashrc`), and tells which lines were
-//! typed and what came of them.
+//! Splits the shell's output at the OSC 133 marks that `assets/lab.bashrc` emits, and reports each
+//! finished command with its result.
 
 use crate::world::What;
 
 const BEGIN: &[u8] = b"\x1b]133;";
 const END: u8 = 7;
-/// How much of a line's output is reported, in bytes.
+/// The maximum number of bytes of a command's output that are reported.
 const OUTPUT: usize = 4096;
-/// A mark longer than this is none.
+/// The maximum length of a mark. Anything longer is treated as text.
 const LONGEST: usize = 1 << 16;
 
-/// The marks so far.
+/// The state of the parser.
 #[derive(Default)]
 pub struct Marks {
-    /// The beginning of a mark whose end has not come yet.
+    /// The start of a mark whose end has not arrived yet.
     held: Vec<u8>,
-    /// The line that runs, when it began, and what it has written.
+    /// The running command, its start time and its output so far.
     runs: Option<(String, u64, Vec<u8>)>,
-    /// Where the last line left one: `/srv`, or within a container `web:/srv`.
+    /// The working directory after the last command: `/srv`, or `web:/srv` inside a container.
     folder: String,
-    /// How many lines have ended.
+    /// The number of finished command lines.
     pub lines: usize,
 }
 
-/// What the shell wrote, piece by piece.
+/// A piece of the shell's output.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Piece {
-    /// For the terminal.
+    /// Bytes for the terminal emulator.
     Text(Vec<u8>),
-    /// The prompt ends here: what follows is typed.
+    /// The end of the prompt, where input begins.
     Prompt,
-    /// A line begins to run.
+    /// A command has started.
     Runs,
-    /// A line has ended.
+    /// A command has finished.
     Typed(What),
 }
 
 impl Marks {
-    /// The pieces in order, written at wall time `now`.
+    /// Splits output that was written at wall time `now` into pieces.
     pub fn cut(&mut self, bytes: &[u8], now: u64) -> Vec<Piece> {
         let all = [std::mem::take(&mut self.held).as_slice(), bytes].concat();
         let (mut pieces, mut rest) = (Vec::new(), all.as_slice());
@@ -58,8 +58,8 @@ impl Marks {
 
     fn text(&mut self, text: &[u8]) -> Option<Piece> {
         if let Some((.., output)) = &mut self.runs {
-            let room = (4 * OUTPUT).saturating_sub(output.len());
-            output.extend(&text[..room.min(text.len())]);
+            let space = (4 * OUTPUT).saturating_sub(output.len());
+            output.extend(&text[..space.min(text.len())]);
         }
         (!text.is_empty()).then(|| Piece::Text(text.to_vec()))
     }
@@ -69,7 +69,7 @@ impl Marks {
         match kind {
             "B" => return Some(Piece::Prompt),
             "C" => {
-                // Its number in the history comes first.
+                // Strip the history number.
                 let line = rest
                     .trim_ascii_start()
                     .trim_start_matches(|c: char| c.is_ascii_digit() || c == '*');
@@ -81,7 +81,8 @@ impl Marks {
         }
         let (status, folder) = rest.split_once(';').unwrap_or((rest, ""));
         let before = std::mem::replace(&mut self.folder, folder.into());
-        // Who enters or leaves a container typed it where he was.
+        // A command that enters or leaves a container belongs to the directory in which it was
+        // typed.
         let folder =
             if folder.starts_with('/') == before.starts_with('/') { folder.into() } else { before };
         let (line, began, output) = self.runs.take()?;
@@ -90,13 +91,13 @@ impl Marks {
     }
 }
 
-/// Where a mark begins, or what may be one at the end.
+/// Returns the position of the first mark, or of a possible partial mark at the end.
 fn begin(text: &[u8]) -> Option<usize> {
     let begins = |at: &usize| text[*at..].starts_with(BEGIN) || BEGIN.starts_with(&text[*at..]);
     (0..text.len()).filter(|at| text[*at] == BEGIN[0]).find(begins)
 }
 
-/// A line's output as text: without colours and other sequences.
+/// Returns a command's output without escape sequences.
 fn plain(bytes: &[u8]) -> String {
     let (all, mut text, mut hidden) = (String::from_utf8_lossy(bytes), String::new(), false);
     let mut chars = all.chars();
@@ -105,7 +106,7 @@ fn plain(bytes: &[u8]) -> String {
             '\x1b' => match chars.next() {
                 Some('[') => {
                     let rest = chars.as_str();
-                    // A program takes the whole screen, and gives it back: of that dots are told.
+                    // Replace the output of a full-screen program with dots.
                     text += if rest.starts_with("?1049h") { "⋅⋅⋅" } else { "" };
                     hidden = rest.starts_with("?1049h") || hidden && !rest.starts_with("?1049l");
                     chars.find(|c| ('@'..='~').contains(c));
@@ -125,10 +126,10 @@ fn plain(bytes: &[u8]) -> String {
 mod tests {
     use super::{Marks, Piece, What};
 
-    /// What a real bash wrote for a line, cut at every place: the line is told once, with its folder and outcome, and the
-    /// terminal gets all but the marks.
+    /// Splits real bash output at every position. The command is reported once, with its directory
+    /// and status, and the terminal gets everything except the marks.
     #[test]
-    fn a_line_is_told_wherever_it_is_cut() {
+    fn a_command_is_reported_however_the_output_is_split() {
         let said = "\x1b]133;D;0;/root\x07$ \x1b]133;B\x07cat <<E\r\n\x1b]133;C;   12  cat <<E\r\na;b\r\nE\x07\x1b[31mno;\x1b[0m\r\n\x1b]133;D;2;/tmp\x07$ \x1b]133;B\x07";
         let (line, output) = ("cat <<E\na;b\nE".into(), "no;\n".into());
         let typed = What::Typed { line, folder: "/tmp".into(), status: 2, output, began: 1 };
@@ -155,9 +156,10 @@ mod tests {
         }
     }
 
-    /// A container's shell tells each line when it has ended, and first the one that led into it: each where it was typed.
+    /// The command that entered the container is reported first. Each command has the directory in
+    /// which it was typed.
     #[test]
-    fn a_shell_within_tells_its_lines() {
+    fn commands_inside_a_container_are_reported() {
         let said = "\x1b]133;D;0;/\x07# \x1b]133;C;8  lxc-attach web\x07\x1b]133;D;0;web:/\x07# \x1b]133;C;1  ls\x07a\r\n\x1b]133;D;0;web:/\x07# \x1b]133;C;2  ls; exit\x07a\r\n\x1b]133;D;0;/\x07# ";
         let lines =
             Marks::default().cut(said.as_bytes(), 1).into_iter().filter_map(|piece| match piece {
@@ -172,9 +174,8 @@ mod tests {
         );
     }
 
-    /// Nothing is told of a program that took the whole screen but that it showed something.
     #[test]
-    fn a_screenful_is_no_output() {
+    fn full_screen_output_is_replaced_by_dots() {
         let mut marks = Marks::default();
         let pieces =
             marks.cut(b"\x1b]133;C;1  vim a\x07\x1b[?1049hx\x1b[?1049l\x1b]133;D;0;/\x07", 1);

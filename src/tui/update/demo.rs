@@ -1,6 +1,8 @@
-//! The presenter's key: one press, and the next thing that one can see. It types the step's next command, tells what came out of a
-//! question, and goes on to the next step. Everything else is the shell's, so one can leave the script at any time and come back.
-//! Who is shown a step sees its commands typed in the same way, without a key.
+//! Handles the presenter's key. Each press types the next command, reveals an answer or moves to
+//! the next step. All other keys go to the shell, so the presenter can leave the script and return
+//! to it at any time.
+//!
+//! Showing a solution uses the same animated typing, without waiting for a key.
 
 use crossterm::event::{KeyCode, KeyEvent};
 
@@ -14,12 +16,13 @@ use crate::tui::screen_state::{Offer, Ui};
 use crate::tui::theme::Paint;
 use crate::world::World;
 
-use super::{said, time, tried};
+use super::{attempts, said, time};
 
-/// How long one can read what a command is for before it is typed, in microseconds.
-const READS: u64 = 1_500_000;
+/// The time to read a command's description before it is typed, in microseconds.
+const READING_TIME: u64 = 1_500_000;
 
-/// A key in the hall, if it is the presenter's; and while a step is shown, one that would come between its lines.
+/// Handles the presenter's keys, and swallows keys that would interrupt a solution. Returns `None`
+/// for any other key.
 pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Option<Vec<Effect>> {
     if ui.hall.is_none() {
         return (ui.is_shown() && keys::find(Where::Typing, key) != Some(Verb::Lend))
@@ -47,7 +50,7 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Option<Vec<Effect>> {
         }
         // The playground has no script to advance.
         _ if ui.playground.is_some() => return None,
-        // Who goes on has not said yes.
+        // Advancing cancels a pending confirmation.
         KeyCode::PageDown => ui.again = None,
         KeyCode::Char(' ') | KeyCode::Enter if typing.is_some() || ui.shell.begins(ui.now) => {}
         _ => return None,
@@ -57,12 +60,13 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Option<Vec<Effect>> {
             entered(ui);
             vec![Effect::Type(ui.shell.takes(&typing.rest()))]
         }
-        None => go_on(ui, world, key.code),
+        None => advance(ui, world, key.code),
     })
 }
 
-/// The key of a presenter's remote that makes the screen dark, and any key that lights it again.
-pub fn darkens(ui: &mut Ui, key: KeyEvent) -> bool {
+/// Blanks the screen on `.`, which presentation remotes send, and restores it on any key. Returns
+/// true if the key was consumed.
+pub fn toggle_blank(ui: &mut Ui, key: KeyEvent) -> bool {
     let free = ui.moment.is_some() || !ui.lent && ui.typing.is_none() && ui.shell.begins(ui.now);
     ui.hall.as_mut().is_some_and(|hall| {
         let was = std::mem::take(&mut hall.dark);
@@ -71,17 +75,17 @@ pub fn darkens(ui: &mut Ui, key: KeyEvent) -> bool {
     })
 }
 
-/// A line was entered, or has ended.
+/// Records that a command was entered or has finished.
 pub fn entered(ui: &mut Ui) {
     let now = ui.now;
     ui.hall.iter_mut().for_each(|hall| (hall.ended, hall.missed) = (now, false));
 }
 
-/// The next letter, if it is due; also of the next command of a step that is shown.
+/// Types the next letter if it is due. While a solution is shown, also starts its next command.
 pub fn letter(ui: &mut Ui) -> Option<Effect> {
     let shows = ui.is_shown();
     if !shows && ui.hall.is_none() {
-        // Who has seen enough finds the line empty.
+        // The solution was interrupted, so clear the partial command.
         return ui.typing.take().map(|_| Effect::Type(ui.shell.takes(CLEAR)));
     }
     if shows
@@ -89,7 +93,7 @@ pub fn letter(ui: &mut Ui) -> Option<Effect> {
         && ui.shell.begins(ui.now)
         && let Some(Offer::Line(line)) = ui.offer()
     {
-        ui.typing = Some(Typing::new(line, ui.now + READS));
+        ui.typing = Some(Typing::new(line, ui.now + READING_TIME));
     }
     let letter = ui.typing.as_mut()?.letter(ui.now)?;
     if letter == '\r' {
@@ -99,7 +103,8 @@ pub fn letter(ui: &mut Ui) -> Option<Effect> {
     Some(Effect::Type(ui.shell.takes(letter.encode_utf8(&mut [0; 4]))))
 }
 
-/// The lesson went on: a step that begins says its title, and what came out as somebody said is told; so is what a check has found out.
+/// Applies a new view of the lab in presentation mode. Announces the title of a new step, and shows
+/// an answer once it is confirmed or a check has determined it.
 pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> {
     let (Some(new), Some(hall)) = (ui.lesson.clone(), &mut ui.hall) else { return None };
     let lang = ui.texts.lang();
@@ -110,14 +115,14 @@ pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> 
     let Some(old) = old.filter(|old| begun(old) == begun(&new)) else {
         *hall = Hall { again, pressed: hall.pressed, ..Hall::default() };
         let mut title = format!("{}/{}  {}", new.at + 1, new.lab.steps.len(), new.title(lang));
-        // Or the hall would think that Raft loses what was committed.
+        // Otherwise the audience would think that Raft had lost committed entries.
         if new.at > 0 && ui.past.is_renewed() {
             title += &format!("  ·  {}", ui.texts.get("hall-anew"));
         }
         ui.tell(Paint::Bright, title);
         return None;
     };
-    let is_checked = tried(&new) > tried(old) && new.phase != Phase::Passed;
+    let is_checked = attempts(&new) > attempts(old) && new.phase != Phase::Passed;
     if is_checked && new.has_reason() || new.mistake.is_some() && old.mistake.is_none() {
         hall.missed = true;
     }
@@ -136,8 +141,8 @@ pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> 
     }
 }
 
-/// Goes on to the next thing to be seen.
-fn go_on(ui: &mut Ui, world: &World, key: KeyCode) -> Vec<Effect> {
+/// Performs the presenter's next action.
+fn advance(ui: &mut Ui, world: &World, key: KeyCode) -> Vec<Effect> {
     let (Some(next), Some(hall)) = (ui.next(world), &mut ui.hall) else { return vec![] };
     if matches!(next, Next::Wait(_)) {
         return vec![];
@@ -147,18 +152,19 @@ fn go_on(ui: &mut Ui, world: &World, key: KeyCode) -> Vec<Effect> {
     match next {
         Next::Wait(_) => {}
         Next::Ask(at) => hall.asks = at,
-        // One key too many must not end the lecture before everybody's eyes.
+        // One press too many must not quit in front of the audience.
         Next::End => hall.over = true,
         Next::Lab(lab) => return vec![Effect::Open(lab)],
         Next::Stop => return vec![Effect::Type(b"\x03".into())],
         Next::Line(line) => {
-            // Whatever was left in the line.
+            // Clear any text left at the prompt.
             let clear = (!ui.shell.begins(ui.now)).then(|| Effect::Type(ui.shell.takes(CLEAR)));
             (ui.typing, hall.asks) = (Some(Typing::new(line, ui.now)), usize::MAX);
             return clear.into_iter().collect();
         }
         Next::Wish(wish @ (Wish::Skip | Wish::Undo)) => {
-            // What one improvised is not lost by one key, nor ever by one that is also the shell's.
+            // Discarding the presenter's work takes two presses of PgDn. Space and Enter never do
+            // it, because they are also typed in the shell.
             let what = ui.texts.get(if wish == Wish::Undo { "again-undo" } else { "hall-skip" });
             let again = ui.texts.with("again", &[("key", "PgDn".into()), ("what", what.into())]);
             if key != KeyCode::PageDown || notice.is_none_or(|notice| notice.text != again) {

@@ -1,5 +1,8 @@
-//! The keys after Esc: one acts, and the keyboard is the shell's again. Only a digit, which chooses a node, keeps it; and what costs,
-//! writes or throws away something wants Enter behind its key, for no word that is meant for the shell begins so.
+//! Handles the key after Esc. It performs one action, and then typing goes to the shell again.
+//!
+//! A digit selects a node and keeps the prefix active. An action that costs points, writes a file
+//! or discards work must be confirmed with Enter, so that a word meant for the shell cannot trigger
+//! it.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use fluent_bundle::FluentValue;
@@ -14,13 +17,14 @@ use crate::tui::theme::Paint;
 use crate::world::command::Links;
 use crate::world::{Command, Name, World};
 
-use super::{is_set, time};
+use super::{is_preparing, time};
 
-/// What is done only when Enter says that it is meant.
-const COSTS: [Verb; 5] = [Verb::Hint, Verb::Share, Verb::Undo, Verb::Reset, Verb::Solve];
+/// The verbs that need confirmation.
+const NEED_CONFIRMATION: [Verb; 5] =
+    [Verb::Hint, Verb::Share, Verb::Undo, Verb::Reset, Verb::Solve];
 
-/// What changes nothing but the view.
-pub const LOOKS: [Verb; 9] = [
+/// The verbs that do not change the world, and so are available in the past.
+pub const VIEW_ONLY: [Verb; 9] = [
     Verb::Why,
     Verb::Share,
     Verb::Help,
@@ -32,7 +36,8 @@ pub const LOOKS: [Verb; 9] = [
     Verb::Redraw,
 ];
 
-/// A key while the keyboard is lent. Esc and a key soon after it are one key with Alt to a terminal; tmux waits half a second for that.
+/// Handles a key after Esc. Alt is ignored, because a terminal reports Esc quickly followed by a
+/// key as Alt plus that key; tmux waits half a second for this.
 pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
     let key = KeyEvent { modifiers: key.modifiers - KeyModifiers::ALT, ..key };
     let escaped = std::mem::replace(&mut ui.escaped, key.code == KeyCode::Esc);
@@ -47,8 +52,8 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
         return vec![];
     };
     match verb {
-        _ if sure.is_none() && COSTS.contains(&verb) => ask_again(ui, verb, &[]),
-        // Where there is no node to choose a digit answers as ever; not before a hall, which is asked.
+        _ if sure.is_none() && NEED_CONFIRMATION.contains(&verb) => ask_to_confirm(ui, verb, &[]),
+        // Without nodes to select, a digit answers the question, except in presentation mode.
         Verb::Node if world.raft.nodes.is_empty() && ui.hall.is_some() => {}
         Verb::Node if world.raft.nodes.is_empty() => {
             return answer(ui, key).map(Effect::Lesson).into_iter().collect();
@@ -56,9 +61,9 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
         Verb::Node => choose(ui, world, key),
         Verb::Time => time::go(ui, world, key.code),
         Verb::Decisive => time::decisive(ui),
-        Verb::Freeze if ui.moment.is_some() => time::go_on(ui, world, plays.is_some()),
-        _ if ui.moment.is_some() && LOOKS.contains(&verb) => return aside(ui, verb),
-        _ => return once(ui, world, verb, sure.is_some()),
+        Verb::Freeze if ui.moment.is_some() => time::toggle_playback(ui, world, plays.is_some()),
+        _ if ui.moment.is_some() && VIEW_ONLY.contains(&verb) => return act_in_past(ui, verb),
+        _ => return act_in_present(ui, world, verb, sure.is_some()),
     }
     vec![]
 }
@@ -68,8 +73,8 @@ pub fn find(ui: &Ui, key: KeyEvent) -> Option<Verb> {
     keys::find(Where::Menu, key).filter(|verb| ui.supports(*verb))
 }
 
-/// A verb that only looks: the moment of the past stays.
-fn aside(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
+/// Performs a verb without leaving the displayed moment.
+fn act_in_past(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     let Some(moment) = ui.moment.take() else { return vec![] };
     let mut effects = vec![];
     if verb == Verb::Why {
@@ -84,8 +89,8 @@ fn aside(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     effects
 }
 
-/// A verb after which the keyboard is the shell's again; `sure`: it was asked whether it is meant.
-fn once(ui: &mut Ui, world: &World, verb: Verb, sure: bool) -> Vec<Effect> {
+/// Performs a verb in the present. `sure` means that the user has confirmed it.
+fn act_in_present(ui: &mut Ui, world: &World, verb: Verb, sure: bool) -> Vec<Effect> {
     ui.moment = None;
     match verb {
         Verb::Undo => vec![Effect::Lesson(Wish::Undo)],
@@ -100,14 +105,14 @@ fn once(ui: &mut Ui, world: &World, verb: Verb, sure: bool) -> Vec<Effect> {
     }
 }
 
-/// Says what it costs, and waits for Enter.
-pub fn ask_again(ui: &mut Ui, verb: Verb, blanks: &[(&str, FluentValue<'_>)]) {
+/// Shows the cost of a verb and waits for Enter.
+pub fn ask_to_confirm(ui: &mut Ui, verb: Verb, args: &[(&str, FluentValue<'_>)]) {
     ui.lent = true;
     let id = match verb {
         Verb::Reset if ui.playground.is_some() => "playground-confirm-reset".into(),
         _ => format!("again-{}", verb.name()),
     };
-    ui.again = Some((verb, ui.texts.with(&id, blanks), ui.now));
+    ui.again = Some((verb, ui.texts.with(&id, args), ui.now));
 }
 
 fn choose(ui: &mut Ui, world: &World, key: KeyEvent) {
@@ -117,7 +122,7 @@ fn choose(ui: &mut Ui, world: &World, key: KeyEvent) {
     ui.lent = true;
 }
 
-/// Does what throws nothing away.
+/// Performs a verb that discards nothing.
 pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
     match verb {
         Verb::Check if ui.checking() => return vec![Effect::Lesson(Wish::Cancel)],
@@ -139,7 +144,7 @@ pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
             None => ui.turned += 1,
         },
         Verb::Share => {
-            // A lecture is for all who heard it; of what one does alone, no more than what one asks about.
+            // Share a whole lecture, because it was public. Otherwise share only the last minute.
             let how_much = ui.hall.as_ref().map(|_| "--whole".to_owned());
             let words = [
                 "moment".into(),
@@ -169,9 +174,9 @@ pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
             asked.into_iter().for_each(|seq| open(ui, Page::Why(seq)));
         }
         _ => {
-            let command = command(ui, world, verb).filter(|_| !is_set(ui));
+            let command = command(ui, world, verb).filter(|_| !is_preparing(ui));
             let Some(command) = command else { return anywhere(ui, verb) };
-            // So the keys teach the shell.
+            // Show the equivalent command, so that the user learns it.
             ui.tell(Paint::Bright, format!("lab {command}"));
             return vec![Effect::Send(command)];
         }
@@ -179,12 +184,12 @@ pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
     vec![]
 }
 
-/// The help: first the signs of the picture, if the lab is about one that has them.
+/// Opens the help. It starts with the legend if the main diagram is the Raft cluster.
 pub fn help(ui: &mut Ui) {
     open(ui, if ui.picture() == Some(PaneId::Cluster) { Page::Signs } else { Page::Keys });
 }
 
-/// What a digit answers.
+/// Returns the answer that a digit selects.
 pub fn answer(ui: &Ui, key: KeyEvent) -> Option<Wish> {
     let question = ui.question().filter(|_| ui.hears())?;
     let at = digits(&question).into_iter().position(|digit| key.code == KeyCode::Char(digit))?;
@@ -192,12 +197,12 @@ pub fn answer(ui: &Ui, key: KeyEvent) -> Option<Wish> {
     Some(Wish::Answer(question.id, choice))
 }
 
-/// Lays a page over the picture.
+/// Opens a page over the diagram.
 pub fn open(ui: &mut Ui, page: Page) {
     (ui.page, ui.scroll) = (Some(page), 0);
 }
 
-/// What is done on every screen.
+/// Performs the verbs that are available both in the list and in a lab.
 pub fn anywhere(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     match verb {
         Verb::Help => help(ui),
@@ -218,7 +223,8 @@ pub fn anywhere(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     vec![]
 }
 
-/// What a key asks of the world. What is done to one node is done to the chosen one; where none is chosen, that is said.
+/// Returns the command for a verb. If the verb needs a selected node and there is none, shows a
+/// notice instead.
 fn command(ui: &mut Ui, world: &World, verb: Verb) -> Option<Command> {
     let nodes: Vec<Name> = world.raft.nodes.keys().cloned().collect();
     let chosen = ui.node.clone().filter(|node| nodes.contains(node));

@@ -1,4 +1,4 @@
-//! Going back in time: message by message, event by event, to what was decided; and playing it again.
+//! Navigates the history by message, event or key moment, and plays it back.
 
 use crossterm::event::KeyCode;
 
@@ -9,27 +9,29 @@ use crate::tui::screen_state::Ui;
 use crate::tui::theme::Paint;
 use crate::world::{Event, What, World};
 
-/// How much of the past before a decision is played, in microseconds, and how many times slower than it was.
+/// How much time before a key moment is replayed, in microseconds, and the speed of the replay as a
+/// power of two.
 const BEFORE: u64 = 1_200_000;
 const SLOWER: i32 = -2;
-/// How much of the time behind a decision the picture lingers, in microseconds; in a hall, where nobody can go back, twice as much.
+/// How much time after a key moment is shown in slow motion, in microseconds. This is doubled for
+/// an audience, which cannot rewind.
 const LINGERS: u64 = 500_000;
 
-/// The past goes on from the moment that is looked at; or stands still, if it `plays`.
-pub fn go_on(ui: &mut Ui, world: &World, plays: bool) {
+/// Starts playback from the displayed moment, or pauses it if it was playing.
+pub fn toggle_playback(ui: &mut Ui, world: &World, plays: bool) {
     ui.lent = true;
     let from = ui.moment.as_ref().filter(|_| !plays).map(|moment| moment.now);
     ui.plays =
         from.map(|from| Play { since: ui.now, from, until: world.at, pace: 0, then: Then::IsNow });
 }
 
-/// Goes to another moment: left and right by a message, up and down by an event, a page by a decision. After the last one it is
-/// now again.
+/// Moves through the history: Left and Right by message, Up and Down by event, PgUp and PgDn by key
+/// moment. Moving past the end returns to the present.
 pub fn go(ui: &mut Ui, world: &World, key: KeyCode) {
     ui.notice = None;
     let from = ui.moment.as_ref().map(|moment| moment.seq);
     ui.decision = None;
-    // Storage sends no messages that one sees.
+    // Storage has no visible messages, so move by event.
     let one = if world.raft.nodes.is_empty() { is_story } else { is_message };
     let forward = matches!(key, KeyCode::Right | KeyCode::Down | KeyCode::PageDown);
     let moment = match key {
@@ -40,7 +42,7 @@ pub fn go(ui: &mut Ui, world: &World, key: KeyCode) {
         KeyCode::Left | KeyCode::Right => ui.past.step(from, one, forward),
         _ => {
             let mut moment = ui.past.step(from, is_story, forward);
-            // Not all that happens is to be seen.
+            // Skip events that do not change the diagram.
             let here = ui.moment.as_ref().map_or(world, |moment| &moment.world);
             while let Some(same) = moment.as_ref().filter(|moment| moment.world.looks_like(here)) {
                 moment = ui.past.step(Some(same.seq), is_story, forward);
@@ -53,11 +55,11 @@ pub fn go(ui: &mut Ui, world: &World, key: KeyCode) {
         ui.tell(Paint::Bright, text);
     }
     ui.moment = moment.or_else(|| ui.moment.take().filter(|_| !forward));
-    // A presenter's remote has no Esc.
+    // A presentation remote has no Esc, so leave the prefix mode automatically.
     ui.lent = ui.hall.is_none() || ui.moment.is_some();
 }
 
-/// What was decided last is played again, slowly, from a little before, as often as somebody asks; but not from before the nodes ran.
+/// Replays the last key moment slowly, starting shortly before it but not before the nodes started.
 pub fn decisive(ui: &mut Ui) {
     ui.lent = ui.moment.is_some();
     let here = ui.moment.as_ref().map(|moment| ui.decision.unwrap_or(moment.seq) + 1);
@@ -76,8 +78,8 @@ pub fn decisive(ui: &mut Ui) {
     ui.lent = true;
 }
 
-/// Something was decided at this time: the picture lingers there, and then catches up. The world does not wait, and neither
-/// does the shell.
+/// Slows the diagram down at a key moment and lets it catch up afterwards. The world and the shell
+/// continue at their normal speed.
 pub fn linger(ui: &mut Ui, world: &World, from: u64) {
     let lesson =
         ui.lesson.as_ref().filter(|lesson| lesson.phase.is_open() && lesson.step().lingers);
@@ -87,7 +89,7 @@ pub fn linger(ui: &mut Ui, world: &World, from: u64) {
     }
 }
 
-/// The past goes on by itself.
+/// Advances the playback to the current time.
 pub fn play(ui: &mut Ui) {
     let Some(play) = ui.plays.clone() else { return };
     let (now, until) = (play.now(ui.now), play.until.min(ui.now));

@@ -1,5 +1,5 @@
-//! Keys while one types: the shell's, but for a handful. Tab, digits and `?` are the screen's at an empty prompt alone; and
-//! of a program that has the whole screen every key is its own but Ctrl-].
+//! Handles keys without the prefix. Most go to the shell. Tab, digits and `?` are intercepted only
+//! at an empty prompt, and a full-screen program gets every key except Ctrl-].
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
@@ -11,9 +11,9 @@ use crate::tui::screen_state::{Matter, Offer, Page, Ui, Whole};
 use crate::world::World;
 
 use super::menu::{self, answer, help, open};
-use super::{demo, is_set};
+use super::{demo, is_preparing};
 
-/// A key in a lab.
+/// Handles a key in a lab.
 pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
     if matches!(ui.page, Some(Page::Signs | Page::Keys)) && key.code == KeyCode::Tab {
         if ui.page == Some(Page::Signs) {
@@ -38,11 +38,11 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
         Some(verb @ (Verb::PageUp | Verb::PageDown)) => scroll(ui, world, verb == Verb::PageDown),
         Some(Verb::Take) => match ui.offer() {
             Some(Offer::Line(line)) => {
-                comes_back(ui, false);
+                reveal_shell(ui, false);
                 return vec![Effect::Type(ui.shell.takes(&line))];
             }
             Some(Offer::Do(verb)) => return menu::act(ui, world, verb),
-            // Not the shell's either: it would list every command there is.
+            // Do not pass Tab to the shell, which would list every command.
             Some(Offer::Wait(_)) | None => {}
         },
         Some(Verb::Answer) => {
@@ -58,26 +58,26 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
     vec![]
 }
 
-/// Whether a key of the table is the screen's at this moment.
+/// Returns whether the screen intercepts this key now.
 fn is_ours(ui: &Ui, verb: Verb, key: KeyEvent) -> bool {
     match verb {
         Verb::Lend => key.code != KeyCode::Esc || !ui.shell.is_whole_screen(),
         _ if ui.shell.is_whole_screen() => false,
-        // No command begins with a digit: one too many is nobody's.
+        // No command starts with a digit, so a digit that answers nothing is dropped.
         Verb::Take | Verb::Answer | Verb::Help => ui.shell.begins(ui.now),
         _ => true,
     }
 }
 
-/// A key for the shell. Where it was not to be seen it comes back; one that has ended begins anew with Enter.
+/// Sends a key to the shell, making the shell visible. If the shell has exited, Enter restarts it.
 pub fn typed(ui: &mut Ui, key: KeyEvent) -> Vec<Effect> {
     let runs = key.code == KeyCode::Enter && ui.shell.prompt().is_some();
-    if is_set(ui) && (runs || !ui.waits.is_empty()) {
+    if is_preparing(ui) && (runs || !ui.waits.is_empty()) {
         ui.waits.push(key);
         return vec![];
     }
     ui.waits.clear();
-    comes_back(ui, key.code == KeyCode::Enter);
+    reveal_shell(ui, key.code == KeyCode::Enter);
     if ui.shell.ended() {
         if key.code == KeyCode::Enter {
             ui.shell.reset();
@@ -88,9 +88,10 @@ pub fn typed(ui: &mut Ui, key: KeyEvent) -> Vec<Effect> {
     if bytes.is_empty() { vec![] } else { vec![Effect::Type(bytes)] }
 }
 
-/// The shell is to be seen while one types, and the picture when a line `runs`. Who types has read the word on the last answer, and what
-/// became of the step meanwhile; and what was told of the line before is not about this one.
-fn comes_back(ui: &mut Ui, runs: bool) {
+/// Makes the shell visible, and the diagram too when a command `runs`. Typing dismisses the
+/// feedback on the last answer and the notice about returning; running a command dismisses the
+/// notice about the previous one.
+fn reveal_shell(ui: &mut Ui, runs: bool) {
     ui.notice.take_if(|_| runs);
     ui.matter.take_if(|matter| matches!(matter, Matter::Answer(_) | Matter::Returned));
     if ui.whole == Whole::Picture {
@@ -99,16 +100,16 @@ fn comes_back(ui: &mut Ui, runs: bool) {
     ui.page.take_if(|page| runs || matches!(page, Page::Signs | Page::Keys));
 }
 
-/// Pasted text goes where typed text would.
+/// Sends pasted text to the shell.
 pub fn paste(ui: &mut Ui, text: &str) -> Vec<Effect> {
     if ui.lent || ui.is_shown() || ui.shell.ended() || ui.shell.screen().is_none() {
         return vec![];
     }
-    comes_back(ui, false);
+    reveal_shell(ui, false);
     vec![Effect::Type(ui.shell.pasted(text))]
 }
 
-/// A key for a page where there is no shell: it is turned, or closed.
+/// Scrolls or closes the open page when there is no shell to type into.
 pub fn turn_page(ui: &mut Ui, world: &World, key: KeyEvent) {
     match key.code {
         KeyCode::PageDown | KeyCode::Down | KeyCode::Char('j' | ' ') => scroll(ui, world, true),
@@ -122,8 +123,8 @@ fn page_of(rows: u16) -> isize {
     isize::try_from(rows / 2).unwrap_or(0).max(1)
 }
 
-/// Scrolls what there is to read: a page, else the guide. Where the guide is only what
-/// to do now, the whole of it is laid over the picture until one has read it.
+/// Scrolls the open page, or else the guide. If the full guide is not on the screen, opens it as a
+/// page.
 fn scroll(ui: &mut Ui, world: &World, down: bool) {
     let layout = ui.layout(world);
     if ui.page.is_none() && (ui.is_narrow() || layout.guide.is_empty()) {
@@ -144,8 +145,8 @@ fn scroll(ui: &mut Ui, world: &World, down: bool) {
     };
     *if ui.page.is_some() { &mut ui.scroll } else { &mut ui.guide_scroll } = new;
     if new == at {
-        // Who has read it is back; a presenter's remote has no Esc.
-        let in_hall = ui.hall.is_some();
-        ui.page.take_if(|page| in_hall || !down && *page == Page::Guide);
+        // Scrolling past the end closes the page, because a presentation remote has no Esc.
+        let presenting = ui.hall.is_some();
+        ui.page.take_if(|page| presenting || !down && *page == Page::Guide);
     }
 }

@@ -1,4 +1,4 @@
-//! The first screen: what this is, the labs with their progress, and what the chosen one is about.
+//! The first page: the list of labs with their progress, and a description of the selected one.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -14,7 +14,7 @@ use crate::tui::theme::Paint;
 use crate::tui::width::{columns, left};
 use crate::tui::wrap::wrap;
 
-/// The picture on the first screen.
+/// The logo above the list.
 const LOGO: &str = include_str!("../../../assets/logo.txt");
 
 /// Draws the list.
@@ -42,7 +42,7 @@ pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
     cards(scene, Rect { y, height: page.bottom().saturating_sub(y), ..page }, buffer);
 }
 
-/// While the labs are read; and where one cannot be, why. Gives the row below.
+/// Draws the loading message, or the errors from loading the labs. Returns the row below.
 fn nothing(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
     let why = &scene.ui.no_cards;
     let (id, paint) =
@@ -58,7 +58,7 @@ fn nothing(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
     y
 }
 
-/// The labs, as many as fit around the chosen one, and what that is about.
+/// Draws the entries around the selected one, and its description.
 fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let ui = scene.ui;
     let width = usize::from(area.width).saturating_sub(2);
@@ -70,15 +70,15 @@ fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     };
     let entries = ui.cards.len() + usize::from(ui.lists_playground());
     let mut about = markdown(about, &ui.theme, width);
-    // The labs first; of what one is about as many paragraphs as there is room for.
+    // The list has priority. Show as many whole paragraphs of the description as fit.
     let left = usize::from(area.height).saturating_sub(entries + 2).max(4);
     if about.len() > left {
         about.truncate(about[..=left].iter().rposition(|line| line.width() == 0).unwrap_or(left));
     }
-    let room = usize::from(area.height).saturating_sub(about.len() + 2).max(1);
-    let first = ui.card.saturating_sub(room / 2).min(entries.saturating_sub(room));
+    let space = usize::from(area.height).saturating_sub(about.len() + 2).max(1);
+    let first = ui.card.saturating_sub(space / 2).min(entries.saturating_sub(space));
     let mut y = area.y;
-    for i in (first..entries).take(room) {
+    for i in (first..entries).take(space) {
         put_line(buffer, area, y, &row(scene, ui.cards.get(i), i == ui.card, area.width.into()));
         y += 1;
     }
@@ -88,7 +88,7 @@ fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// A lab: its title, and a place for each step that fills.
+/// Returns the row for a lab, with one mark per step, or for the playground if `card` is `None`.
 fn row(scene: &Scene<'_>, card: Option<&Card>, chosen: bool, width: usize) -> Line<'static> {
     let paint = |ink| if chosen { scene.on(ink, Paint::Raised) } else { scene.of(ink) };
     let bold = if chosen { Modifier::BOLD } else { Modifier::empty() };

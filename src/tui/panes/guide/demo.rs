@@ -1,4 +1,4 @@
-//! What the hall reads below the first sentence: the open question, or what came out of the last one.
+//! The guide in presentation mode: the open question, or the answer to the last one.
 
 use ratatui::text::Line;
 
@@ -10,12 +10,12 @@ use crate::tui::presenter::Next;
 use crate::tui::scene::Scene;
 use crate::tui::theme::Paint;
 
-/// Whether the hall is asked something, or told what came of it.
+/// Returns whether the audience is being asked a question or shown its answer.
 pub fn asks(scene: &Scene<'_>) -> bool {
     scene.ui.hall.as_ref().is_some_and(|hall| hall.told.is_some()) || scene.ui.question().is_some()
 }
 
-/// The rows; none where there is nothing to ask and to tell, and in the past.
+/// Returns the lines to show above the diagram. There are none while the user looks at the past.
 pub fn rows(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
     let (Some(hall), Some(lesson), false) = (&scene.ui.hall, &scene.ui.lesson, scene.past) else {
         return Vec::new();
@@ -25,7 +25,7 @@ pub fn rows(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
         .questions(scene.ui.texts.lang())
         .into_iter()
         .find(|q| hall.told.as_ref() == Some(&q.id));
-    // What stands in the script's way is said, so that one can mend it.
+    // Show what blocks the step, so that the presenter can fix it.
     if lesson.has_reason()
         && matches!(scene.ui.next(scene.world), Some(Next::Wish(Wish::Skip | Wish::Undo)))
     {
@@ -34,7 +34,7 @@ pub fn rows(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
     }
     let told = told.filter(|question| matches!(question.outcome, Outcome::AsSaid(_)));
     match (told, scene.ui.question()) {
-        // Who looked away still knows what was asked.
+        // Repeat the question above its answer if there is space.
         (Some(told), _) => {
             page.ask(&told);
             let asked = page.lines.len();

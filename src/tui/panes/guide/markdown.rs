@@ -1,7 +1,8 @@
-//! Markdown as lines of a width, and commands on a raised ground.
+//! Renders Markdown as wrapped lines, with each command in a box.
 //!
-//! A long command is broken at a space, a longer word before `/ : , =`. Each break ends in `\`, and a row that goes on with a word
-//! is not indented, so that what is copied from the screen runs.
+//! A command that is copied from the screen must run. A long command is therefore broken at a
+//! space, or before `/ : , =` inside a long word, and each broken row ends in `\`. A row that
+//! continues a word is not indented.
 
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
@@ -11,23 +12,23 @@ use crate::tui::theme::{Paint, Theme};
 use crate::tui::width::{columns, head};
 use crate::tui::wrap::{HOLDS, joins, wrap};
 
-/// How a command stands.
+/// The status of a command in a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Turn {
-    /// It was carried out.
+    /// The user has run it.
     Done,
-    /// It is next: Tab takes it.
+    /// It is next, and Tab inserts it.
     Next,
-    /// It comes later, or belongs to no order.
+    /// It comes later, or is not part of a sequence.
     Later,
 }
 
-/// The text at a width.
+/// Renders Markdown text at this width.
 pub fn markdown(text: &str, theme: &Theme, width: usize) -> Vec<Line<'static>> {
     behind(Span::default(), text, theme, width)
 }
 
-/// The same behind a word.
+/// Renders Markdown text after the label `word`.
 pub fn behind(word: Span<'static>, text: &str, theme: &Theme, width: usize) -> Vec<Line<'static>> {
     let options = Options::new(Sheet(*theme)).table_width(u16::try_from(width).unwrap_or(u16::MAX));
     let text = commands_apart(text);
@@ -45,7 +46,8 @@ pub fn behind(word: Span<'static>, text: &str, theme: &Theme, width: usize) -> V
             let code: String = line.spans.iter().map(|s| s.content.as_ref()).collect();
             lines.extend(command(code.trim(), Turn::Later, theme, width));
         } else {
-            // A command with which a paragraph ends has rows of its own, if it does not fit or a full stop would be copied with it.
+            // A command at the end of a paragraph gets its own box if it does not fit, or if a full
+            // stop would be copied with it.
             let ends = |last: &mut Span<'_>| {
                 last.style.add_modifier.contains(CODE) && last.content.contains(' ')
             };
@@ -63,7 +65,7 @@ pub fn behind(word: Span<'static>, text: &str, theme: &Theme, width: usize) -> V
     lines
 }
 
-/// A command on its raised ground.
+/// Renders a command in its box.
 pub fn command(line: &str, turn: Turn, theme: &Theme, width: usize) -> Vec<Line<'static>> {
     let (mark, ink) = match turn {
         Turn::Done => ("✓", Paint::Dim),
@@ -78,7 +80,7 @@ pub fn command(line: &str, turn: Turn, theme: &Theme, width: usize) -> Vec<Line<
     let row = |(i, row): (usize, String)| {
         let next = if row.ends_with(" \\") { "   " } else { "" };
         let lead = std::mem::replace(&mut lead, next.into());
-        // Such a row begins to the left of the margin.
+        // A row that continues a word starts in the margin, so it is two columns wider.
         let width = width + if lead.is_empty() { 2 } else { 0 };
         let used = columns(&lead) + columns(&row);
         let tab = turn == Turn::Next && i == last && used + 6 <= width;
@@ -94,35 +96,38 @@ pub fn command(line: &str, turn: Turn, theme: &Theme, width: usize) -> Vec<Line<
     rows.into_iter().enumerate().map(row).collect()
 }
 
-/// A command in rows; the first, and those behind a space, may be narrower.
+/// Breaks a command into rows. The first row and rows after a space have `first` columns; other
+/// rows have `width`.
 fn broken(line: &str, first: usize, width: usize) -> Vec<String> {
-    let (mut rows, mut rest, mut room) = (Vec::new(), line.to_owned(), first);
-    while columns(&rest) > room {
-        let fits = head(&rest, room.saturating_sub(1).max(1));
+    let (mut rows, mut rest, mut space) = (Vec::new(), line.to_owned(), first);
+    while columns(&rest) > space {
+        let fits = head(&rest, space.saturating_sub(1).max(1));
         let quoted = |at: usize| rest[..at].matches('\'').count() % 2 == 1;
-        let after_blank = fits.rmatch_indices(' ').map(|(at, _)| at + 1).find(|at| !quoted(*at));
+        let after_space = fits.rmatch_indices(' ').map(|(at, _)| at + 1).find(|at| !quoted(*at));
         let before_mark = || {
             fits.rmatch_indices(['/', ':', ',', '='])
                 .map(|(at, _)| at)
                 .find(|at| *at > 0 && !quoted(*at))
         };
-        // What is quoted is broken between two quotes, for a shell keeps a `\` inside them; behind a blank, for who types it in one line.
+        // The shell keeps a `\` inside single quotes, so close the quotes before the break and
+        // reopen them after it. Prefer to break after a space, which is easier to retype.
         let in_quotes = || {
-            let fits = head(&rest, room.saturating_sub(2));
+            let fits = head(&rest, space.saturating_sub(2));
             let blank = fits.rfind(' ').map(|at| at + 1).filter(|at| *at > 2);
             blank.unwrap_or(fits.len().max(rest.chars().take(2).map(char::len_utf8).sum()))
         };
-        let next = if after_blank.is_some() { first } else { width };
-        let at = after_blank.or_else(before_mark).unwrap_or_else(in_quotes);
+        let next = if after_space.is_some() { first } else { width };
+        let at = after_space.or_else(before_mark).unwrap_or_else(in_quotes);
         let quote = if quoted(at) { "'" } else { "" };
         rows.push(format!("{}{quote}\\", &rest[..at]));
-        (rest, room) = (format!("{quote}{}", &rest[at..]), next);
+        (rest, space) = (format!("{quote}{}", &rest[at..]), next);
     }
     rows.push(rest);
     rows
 }
 
-/// Ends each line that is nothing but code with a hard break, so that two commands in a row stay two lines.
+/// Adds a hard break to each line that contains only code, so that consecutive commands stay on
+/// separate lines.
 fn commands_apart(text: &str) -> String {
     let is_command = |line: &str| {
         line.len() > 2 && line.starts_with('`') && line.ends_with('`') && !line.starts_with("``")
@@ -136,14 +141,14 @@ fn commands_apart(text: &str) -> String {
         .collect()
 }
 
-/// Whether a line is nothing but code: a command to type.
+/// Returns whether a line contains only code, which makes it a command.
 fn is_code(line: &Line<'_>) -> bool {
     let mut words = line.spans.iter().filter(|s| !s.content.trim().is_empty()).peekable();
     words.peek().is_some() && words.all(|s| line.style.patch(s.style).add_modifier.contains(CODE))
 }
 
-/// A line that borrows nothing, with code that is not broken if a row can hold it. Where a line of the source ended stands a blank of its
-/// own; Chinese needs none.
+/// Returns an owned copy of a line in which code that fits on one row cannot be broken. Also drops
+/// the space that a source line break leaves between Chinese characters.
 fn own(line: Line<'_>, width: usize) -> Line<'static> {
     let text = |i: usize| line.spans.get(i).map_or("", |span| &span.content).chars();
     let is_kept =
@@ -159,12 +164,12 @@ fn own(line: Line<'_>, width: usize) -> Line<'static> {
     Line { spans, style: line.style.remove_modifier(CODE), alignment: line.alignment }
 }
 
-/// Marks code until its lines are made; no theme uses it.
+/// Marks code spans during rendering. No theme uses this modifier.
 const CODE: Modifier = Modifier::RAPID_BLINK;
-/// Stands for a code block's fence until the block is on its ground.
+/// Marks the fence of a code block during rendering.
 const FENCE: char = '\u{2}';
 
-/// The theme as Markdown sees it.
+/// Adapts the theme to the Markdown renderer.
 #[derive(Clone)]
 struct Sheet(Theme);
 
@@ -203,9 +208,8 @@ mod tests {
     use super::{CODE, Theme, broken, markdown};
     use crate::tui::theme::Depth;
 
-    /// A command stands apart, in a block or as a paragraph of its own; a word of code in a sentence stays in it.
     #[test]
-    fn commands_stand_apart() {
+    fn commands_get_a_box_and_inline_code_stays_inline() {
         let theme = Theme::new("dark", Depth::Full);
         let lines =
             markdown("Type `x`:\n\n`redis-cli GET x`\n\n```sh\nlab log n1\n```\n", &theme, 40);
@@ -224,13 +228,13 @@ mod tests {
         assert_eq!(
             rows("Type `rm a/b`."),
             ["Type ", "   rm a/b       "],
-            "nor is a full stop copied with it"
+            "the full stop is not part of the command"
         );
     }
 
-    /// Whatever the width, what is copied runs: a shell takes the rows for the line that they were.
+    /// At every width, a shell joins the rows into the original command.
     #[test]
-    fn what_is_copied_runs() {
+    fn a_wrapped_command_runs_when_copied() {
         let line = "mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /x 'a b'";
         for width in 12..120 {
             let rows = broken(line, width - 3, width);
