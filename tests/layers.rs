@@ -122,7 +122,8 @@ fn violations(layer: &str, source: &str) -> BTreeSet<String> {
     found
 }
 
-/// Whether `text` names a path that begins with `name`. A constant (`libc::EIO`) is a number and does nothing, nor does its name.
+/// Returns whether `text` uses a path that starts with `name`. Constants such as `libc::EIO` are
+/// pure and do not count.
 fn names(text: &str, name: &str) -> bool {
     text.match_indices(name).any(|(at, _)| {
         let before =
@@ -178,7 +179,7 @@ fn the_architecture_page_names_only_existing_files() {
     assert!(missing.is_empty(), "docs/architecture.md names missing files: {missing:?}");
 }
 
-/// Expands `a::{b, c::{self, d}}` into  `a::b`, `a::c::self`, `a::c::d`.
+/// Expands `a::{b, c::{self, d}}` into `a::b`, `a::c::self`, `a::c::d`.
 fn spread(prefix: &str, tree: &str, into: &mut Vec<String>) {
     let tree = tree.trim();
     let Some((head, group)) = tree.split_once('{') else {

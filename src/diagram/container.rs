@@ -56,7 +56,7 @@ fn union_at<'a>(scene: &Scene<'a>, name: &str, container: &Container) -> Option<
         .world
         .union
         .mounts
-        .get(&container.room.as_ref().map_or_else(own, |room| room.rootfs.clone()))
+        .get(&container.room.as_ref().map_or_else(own, |view| view.rootfs.clone()))
 }
 
 /// Returns whether the mount served by process `who` was made after the container started. The
@@ -72,7 +72,7 @@ fn sentences(scene: &Scene<'_>) -> Sentences {
         return Sentences { rest: scene.tr("container-empty"), ..Sentences::default() };
     }
     let mounts =
-        |c: &Container| c.room.iter().flat_map(|room| room.mounts.clone()).collect::<Vec<_>>();
+        |c: &Container| c.room.iter().flat_map(|view| view.mounts.clone()).collect::<Vec<_>>();
     let has_brick = |c: &Container| mounts(c).iter().any(|mounted| is_brick(scene, mounted));
     let wrong = containers.iter().find(|(_, container)| has_brick(container)).map(|(name, _)| name);
     let rest = match wrong {
@@ -83,7 +83,7 @@ fn sentences(scene: &Scene<'_>) -> Sentences {
         {
             "union-rest"
         }
-        None => "container-room-rest",
+        None => "container-summary-rest",
     };
     let running = containers.values().filter(|container| container.pid > 0).count();
     let name = wrong.map_or("", String::as_str);
@@ -91,7 +91,7 @@ fn sentences(scene: &Scene<'_>) -> Sentences {
         [("name", name.into()), ("count", containers.len().into()), ("running", running.into())];
     let say = |id: &str| scene.texts.with(id, &args);
     let why = last(scene, |what| matches!(what, What::Container(_)));
-    Sentences { head: say("container-room"), rest: say(rest), why }
+    Sentences { head: say("container-summary"), rest: say(rest), why }
 }
 
 /// Draws one row for a container and one for each of its mounts. Returns the remaining area.
@@ -150,7 +150,7 @@ fn one(
         canvas,
         &[&words[..], &[(inside.as_deref().unwrap_or(""), scene.of(Paint::Bright))]].concat(),
     );
-    for mounted in container.room.iter().flat_map(|room| &room.mounts) {
+    for mounted in container.room.iter().flat_map(|view| &view.mounts) {
         let client = scene.world.processes.get(&format!("mount:{}", mounted.source));
         let (id, paint) = match mounted.fstype.as_str() {
             _ if mounted.dead || client.is_some_and(|client| !client.is_alive()) => {

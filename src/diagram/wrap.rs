@@ -44,7 +44,7 @@ pub fn joins(before: Option<char>, after: Option<char>) -> bool {
     before.is_some_and(|c| is_wide(c) && (NOT_FIRST.contains(c) || after.is_some_and(is_wide)))
 }
 
-/// Returns the number of glyphs that go on the next line.
+/// Returns the number of glyphs that fit on the next line.
 fn piece(glyphs: &[Glyph], width: usize) -> usize {
     let (mut used, mut best) = (0, 0);
     for (i, (_, _, columns)) in glyphs.iter().enumerate() {

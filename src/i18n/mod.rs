@@ -142,7 +142,8 @@ impl Texts {
         }
     }
 
-    /// What the world said in English, in this language: the text `error-…` whose English words it is.
+    /// Translates an English error by finding the `error-*` message that matches it. Returns the
+    /// text unchanged if none does.
     #[deprecated(note = "build a `Message` from an id instead")]
     pub fn of_english(&self, said: &str) -> String {
         let all =

@@ -102,11 +102,11 @@ copy-link = link
 copy-unknown = unmanaged
 container-empty = There are no containers yet.
 container-brick = { $name } writes directly to a brick, so its files are not replicated.
-container-room = { $count ->
+container-summary = { $count ->
     [one] 1 container
    *[other] { $count } containers
 }, { $running } running.
-container-room-rest = Each has its own root directory, processes and host name.
+container-summary-rest = Each has its own root directory, processes and host name.
 container-sees = its view of /
 container-stopped = stopped
 container-running = running
