@@ -53,10 +53,10 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
             (Paint::Bright, format!("{from} -> {to}  {}", self::rule(&say, rule)))
         }
         What::Lost { count } => (Paint::Bright, say("ev-lost", &[("count", &count.to_string())])),
-        What::Raft(event) => {
-            raft(texts, &say, event).unwrap_or_else(|| by_name(texts, &event.what))
+        What::Raft(inner) => {
+            raft(texts, &say, inner).unwrap_or_else(|| by_name(texts, &event.what))
         }
-        What::Volume(event) => volume(&say, event).unwrap_or_else(|| by_name(texts, &event.what)),
+        What::Volume(inner) => volume(&say, inner).unwrap_or_else(|| by_name(texts, &event.what)),
         What::Container(ContainerEvent::State { state, .. }) => {
             (Paint::Text, container_state(texts, state))
         }

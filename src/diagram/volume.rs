@@ -232,6 +232,9 @@ fn brick(
     let (role, mark) = match process(scene, brick).map(|p| &p.state) {
         Some(State::Paused) => ("volume-brick-paused", scene.of(Paint::Bad)),
         _ if down => ("volume-brick-down", scene.of(Paint::Bad)),
+        _ if volume.is_arbiter(i) => {
+            ("volume-arbiter", theme.on(Paint::Soft(set), Paint::Dark(set)))
+        }
         _ => ("volume-brick", theme.on(Paint::Soft(set), Paint::Dark(set))),
     };
     let style =
@@ -452,6 +455,9 @@ fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
         Status::Stopped => ("volume-stopped", "volume-stopped-rest"),
         Status::Started if split.is_some() => ("volume-split", "volume-split-rest"),
         Status::Started if down == 0 && behind > 0 => ("volume-heals", "volume-heals-rest"),
+        Status::Started if down == 0 && (0..volume.replica).any(|i| volume.is_arbiter(i)) => {
+            ("volume-whole", "volume-arbiter-rest")
+        }
         Status::Started if down == 0 && volume.is_replicated() => {
             ("volume-whole", "volume-whole-rest")
         }

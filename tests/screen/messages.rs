@@ -10,7 +10,15 @@ use terrarium::i18n::Texts;
 use super::LANGUAGES;
 
 /// Literals in the screen's source that look like message ids but are not.
-const NOT_IDS: [&str; 4] = ["shell-out", "shell-in", "shell-end", "no-op"];
+const NOT_IDS: &[&str] = &[
+    "shell-out",
+    "shell-in",
+    "shell-end",
+    "no-op",
+    "redis-cli",
+    "redis-benchmark",
+    "free-playground",
+];
 
 fn files(folder: &Path) -> Vec<PathBuf> {
     let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());

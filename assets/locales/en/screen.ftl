@@ -92,7 +92,7 @@ volume-behind = { $whom } missed changes to { $files ->
    *[other] { $files } files
 }. The other bricks have recorded this.
 volume-unknown = { $path } was written directly to a brick, so it is not replicated.
-volume-moved = Rebalance: { $files } files moved, { $scanned } scanned
+volume-moved = Migration: { $files } files moved, { $scanned } scanned
 volume-empty = No storage server is running yet.
 volume-split-why = Neither copy is known to be newer: you or a policy must choose one.
 copy-old = stale
@@ -191,7 +191,7 @@ ev-volume-crawled = self-heal: { $healed } healed, { $left } remaining
 ev-volume-placed = { $name } hashes to { $subvolume }
 ev-volume-moved = { $path } moved from { $from } to { $to }
 ev-volume-disconnected = lost the connection to { $brick }
-ev-volume-task = rebalance of { $volume }: { $files } files moved, { $seen } scanned
+ev-volume-task = migration in { $volume }: { $files } files moved, { $seen } scanned
 ev-container-created = created from the { $template } template, { $bytes }
 ev-container-attached = attached command started: { $command }
 ev-container-detached = attached command exited
@@ -629,3 +629,7 @@ screen-panic = internal error: { $why }
 screen-no-namespaces = namespaces are unavailable
 screen-try-loopback = run `terrarium doctor` for a fix, or use `terrarium screen --loopback`
 demo-no-home = cannot find a folder for saved state; set HOME or XDG_STATE_HOME to an absolute path
+
+# Arbiter volumes
+volume-arbiter = arbiter
+volume-arbiter-rest = Each file has 2 copies; the arbiter stores only names and metadata.

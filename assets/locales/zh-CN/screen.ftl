@@ -77,7 +77,7 @@ volume-lacks = { $all } 个副本中只有 { $up } 个在线，未达到法定�
 volume-lost = 存放在其中的文件暂时无法访问。
 volume-behind = { $whom } 错过了 { $files } 个文件的更新，其他副本已将其标记为待修复。
 volume-unknown = { $path } 是绕过卷直接写入 brick 的，不会被复制。
-volume-moved = 重新平衡（rebalance）：扫描了 { $scanned } 个文件，迁移了 { $files } 个
+volume-moved = 数据迁移：已扫描 { $scanned } 个文件，已迁移 { $files } 个
 volume-empty = 还没有存储服务器在运行。
 volume-split-why = 无法判断哪个副本较新，需要人工或按策略选择。
 copy-old = 过期
@@ -181,7 +181,7 @@ ev-volume-crawled = 自愈：已修复 { $healed } 项，剩余 { $left } 项
 ev-volume-placed = { $name } 按哈希值分配到 { $subvolume }
 ev-volume-moved = { $path } 已从 { $from } 迁移到 { $to }
 ev-volume-disconnected = 与 { $brick } 的连接已断开
-ev-volume-task = { $volume } 重新平衡：已迁移 { $files } 个文件，已扫描 { $seen } 个
+ev-volume-task = { $volume } 数据迁移：已迁移 { $files } 个文件，已扫描 { $seen } 个
 ev-container-created = 用 { $template } 模板创建，{ $bytes }
 ev-container-attached = 在容器内执行：{ $command }
 ev-container-detached = 容器内的命令已退出
@@ -617,3 +617,7 @@ screen-panic = 程序内部错误：{ $why }
 screen-no-namespaces = 命名空间不可用
 screen-try-loopback = 请运行 `terrarium doctor` 查看解决办法，或改用 `terrarium screen --loopback`
 demo-no-home = 找不到用于保存状态的目录；请把 HOME 或 XDG_STATE_HOME 设为绝对路径
+
+# Arbiter volumes
+volume-arbiter = 仲裁 brick
+volume-arbiter-rest = 每个文件有 2 个副本；仲裁 brick 只保存文件名和元数据。
