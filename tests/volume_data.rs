@@ -1,4 +1,5 @@
-//! The data path with bricks as processes: a client writes over TCP, bricks are killed, and what lies on their disks is read.
+//! Tests the data path without FUSE: a client writes to brick processes over TCP, bricks are
+//! killed, and their directories are inspected.
 
 #[path = "common/as_root.rs"]
 mod as_root;
@@ -21,7 +22,7 @@ use terrarium::volume::rpc::Node;
 use terrarium::volume::xattr::Time;
 use terrarium::world::Reporter;
 
-/// Bricks of one volume as processes, and a client.
+/// The brick processes of one volume, and a client.
 struct World {
     dir: tempfile::TempDir,
     volume: Volume,
@@ -122,7 +123,7 @@ fn read(path: &Path) -> String {
 
 const FILE: u32 = libc::S_IFREG | 0o644;
 
-/// Files land on the bricks where GlusterFS put them: four bricks, the names of the reference.
+/// The expected placement was observed on a GlusterFS volume with four bricks.
 #[test]
 fn names_land_where_glusterfs_puts_them() {
     let world = World::new(1, 4);
@@ -142,9 +143,9 @@ fn names_land_where_glusterfs_puts_them() {
     }
 }
 
-/// Kill a brick, go on, bring it back: `heal info` tells what waits, and after healing all bricks are equal.
+/// `heal info` lists the missed changes, and after healing all bricks are equal.
 #[test]
-fn a_brick_that_was_away_is_healed() {
+fn a_brick_that_was_down_is_healed() {
     let mut world = World::new(3, 3);
     let dir = world.make(Gfid::ROOT, "d", libc::S_IFDIR | 0o755);
     let old = world.make(dir, "old", FILE);
@@ -174,9 +175,8 @@ fn a_brick_that_was_away_is_healed() {
     }
 }
 
-/// With one of three bricks there is no quorum: nothing is read, nothing is written, and the error is ENOTCONN.
 #[test]
-fn without_a_quorum_nothing_works() {
+fn without_quorum_all_operations_fail_with_enotconn() {
     let mut world = World::new(3, 3);
     let file = world.make(Gfid::ROOT, "f", FILE);
     world.write(file, "x");
@@ -189,10 +189,10 @@ fn without_a_quorum_nothing_works() {
     assert_eq!(files.write(file, 0, &Bytes::from_static(b"y")).map(drop), Err(libc::ENOTCONN));
 }
 
-/// Copies that are all known to be stale take no write, not even when they are a quorum: the good one, which is away, would come
-/// to be accused by them as they are by it.
+/// Even a quorum must refuse a write if all its replicas are stale. Otherwise they would blame the
+/// good replica, which already blames them.
 #[test]
-fn stale_copies_alone_take_no_write() {
+fn a_quorum_of_stale_replicas_refuses_writes() {
     let mut world = World::new(3, 3);
     let file = world.make(Gfid::ROOT, "f", FILE);
     world.write(file, "all three");
@@ -213,10 +213,10 @@ fn stale_copies_alone_take_no_write() {
     assert_eq!(read(&world.disk(0).join("f")), "2 has all");
 }
 
-/// A copy that missed that a name was given to another file moves the old file when the name is moved: it is as if it had missed
-/// the move too, so that the heal finds it.
+/// A replica that missed a replacement renames the old file. That must count as missing the rename
+/// too, so that self-heal repairs both names.
 #[test]
-fn a_stale_name_that_is_moved_is_healed() {
+fn renaming_a_stale_entry_is_healed() {
     let mut world = World::new(3, 3);
     let (old, new) = (world.make(Gfid::ROOT, "name", FILE), world.make(Gfid::ROOT, "new", FILE));
     let to = world.make(Gfid::ROOT, "to", libc::S_IFDIR | 0o755);
@@ -242,9 +242,8 @@ fn a_stale_name_that_is_moved_is_healed() {
     );
 }
 
-/// A copy that lost its identity (or was put there by hand) gets that of the others, not one of its own.
 #[test]
-fn a_copy_without_identity_gets_that_of_the_others() {
+fn a_replica_without_a_gfid_gets_the_gfid_of_the_others() {
     let world = World::new(3, 3);
     let file = world.make(Gfid::ROOT, "f", FILE);
     world.write(file, "the same");

@@ -1,14 +1,15 @@
-//! The identity of a file: sixteen random bytes that are the same on every copy.
+//! The gfid: a 16-byte file identity that is the same on every replica.
 //!
-//! A name says where a file hangs; the gfid says which file it is. A client chooses it when it creates something, every
-//! brick stores it as `trusted.gfid`, and each brick keeps a second way to the file by it: the **handle**
-//! `.glusterfs/xx/yy/<gfid>` (`xx`, `yy`: the first two bytes in hex).
+//! The client chooses the gfid when it creates a file, and every brick stores it as `trusted.gfid`.
+//! Each brick can also reach the file by gfid through its **handle**, `.glusterfs/xx/yy/<gfid>`,
+//! where `xx` and `yy` are the first two bytes in hex.
 
 use std::fmt;
 
+use parking_lot::Mutex;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// A file's identity. Shown in the form of a UUID.
+/// A file's identity, displayed as a UUID.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Default)]
 pub struct Gfid(pub [u8; 16]);
 
@@ -20,17 +21,33 @@ impl Gfid {
         Self(*uuid::Uuid::new_v4().as_bytes())
     }
 
-    /// Reads the textual form; `None` if it is not one.
+    /// Returns a random gfid that shares its first two bytes with the last few hundred.
+    ///
+    /// Their handles then share a directory. With fully random gfids, a brick would have to create
+    /// one of 65,536 handle directories for almost every new file.
+    pub(crate) fn clustered() -> Self {
+        static CLUSTER: Mutex<([u8; 2], u16)> = Mutex::new(([0; 2], 0));
+        let mut gfid = Self::random();
+        let (prefix, remaining) = &mut *CLUSTER.lock();
+        if *remaining == 0 {
+            (*prefix, *remaining) = ([gfid.0[0], gfid.0[1]], 256);
+        }
+        *remaining -= 1;
+        gfid.0[..2].copy_from_slice(prefix);
+        gfid
+    }
+
+    /// Parses the UUID form. Returns `None` for any other text.
     pub fn parse(text: &str) -> Option<Self> {
         uuid::Uuid::try_parse(text).ok().map(|u| Self(*u.as_bytes()))
     }
 
-    /// From the raw sixteen bytes of `trusted.gfid`.
+    /// Converts the raw 16 bytes of `trusted.gfid`.
     pub fn from_slice(raw: &[u8]) -> Option<Self> {
         raw.try_into().ok().map(Self)
     }
 
-    /// The inode number that a mount shows: the last eight bytes; 1 for the root.
+    /// Returns the inode number that a mount shows: the last eight bytes, or 1 for the root.
     pub fn ino(self) -> u64 {
         let [.., a, b, c, d, e, f, g, h] = self.0;
         match u64::from_be_bytes([a, b, c, d, e, f, g, h]) {
@@ -39,12 +56,12 @@ impl Gfid {
         }
     }
 
-    /// Where its handle lies, relative to the brick's root: `.glusterfs/xx/yy/<gfid>`.
+    /// Returns the handle's path relative to the brick's root: `.glusterfs/xx/yy/<gfid>`.
     pub fn handle(self) -> String {
         format!(".glusterfs/{:02x}/{:02x}/{self}", self.0[0], self.0[1])
     }
 
-    /// What a directory's handle points to, given the directory's parent and name: `../../pp/qq/<parent>/<name>`.
+    /// Returns the symlink target of a directory's handle: `../../pp/qq/<parent>/<name>`.
     pub fn target(parent: Self, name: &[u8]) -> Vec<u8> {
         let mut target =
             format!("../../{:02x}/{:02x}/{parent}/", parent.0[0], parent.0[1]).into_bytes();
@@ -52,7 +69,8 @@ impl Gfid {
         target
     }
 
-    /// The inverse of [`Gfid::target`]: the parent and name that a directory's handle tells.
+    /// Returns the parent and name in a directory's handle. This is the inverse of
+    /// [`Gfid::target`].
     pub fn from_target(target: &[u8]) -> Option<(Self, &[u8])> {
         let rest = target.strip_prefix(b"../../")?.get(6..)?;
         let parent = Self::parse(std::str::from_utf8(rest.get(..36)?).ok()?)?;
@@ -80,7 +98,7 @@ impl Serialize for Gfid {
 
 impl<'de> Deserialize<'de> for Gfid {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        let wrong = || serde::de::Error::custom("a gfid is 16 bytes, or a UUID in text");
+        let wrong = || serde::de::Error::custom("expected a gfid: 16 bytes or a UUID string");
         if d.is_human_readable() {
             return Self::parse(&String::deserialize(d)?).ok_or_else(wrong);
         }
@@ -92,9 +110,8 @@ impl<'de> Deserialize<'de> for Gfid {
 mod tests {
     use super::*;
 
-    /// The handle of a file, and that of a directory there and back, as GlusterFS writes them on a brick.
     #[test]
-    fn handles_are_where_glusterfs_has_them() {
+    fn handles_match_glusterfs() {
         let gfid = Gfid::parse("a1b2c3d4-0000-4000-8000-00000000beef").unwrap();
         assert_eq!(gfid.handle(), ".glusterfs/a1/b2/a1b2c3d4-0000-4000-8000-00000000beef");
         let target = Gfid::target(Gfid::ROOT, b"d1");

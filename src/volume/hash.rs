@@ -1,17 +1,18 @@
-//! Where does a name belong? The elastic hash.
+//! The elastic hash, which maps a file name to a brick.
 //!
-//! There is no table of files: a name's 32-bit hash says which brick it is on, and everybody can compute it. The hash is
-//! Davies–Meyer over the block cipher TEA, as Linux's old reiserfs had it; the sixteen bytes of a block are the key, and
-//! what was hashed so far is the text that is enciphered.
+//! There is no table of file locations. Every client computes a name's 32-bit hash, and the hash
+//! selects the brick. The function is Davies–Meyer over the TEA block cipher, as in ReiserFS: each
+//! 16-byte block of the name is the key, and the hash state is the plaintext.
 //!
-//! Programs that write `.name.Xy12Ab` first and rename it to `name` would put every file on the wrong brick, so such
-//! names are **munged** first: `.hello.Xy12Ab` hashes like `hello`.
+//! Programs such as rsync write `.name.Xy12Ab` and then rename it to `name`, which would leave most
+//! files on the wrong brick. Such names are therefore **munged** first: `.hello.Xy12Ab` hashes like
+//! `hello`.
 
 const DELTA: u32 = 0x9e37_79b9;
 const PART_ROUNDS: u32 = 6;
 const FULL_ROUNDS: u32 = 10;
 
-/// The hash of a name as it stands, without munging (`gf_dm_hashfn`).
+/// Returns the hash of a name without munging it (`gf_dm_hashfn` in GlusterFS).
 pub fn davies_meyer(name: &[u8]) -> u32 {
     let mut state = (0x9464_a485_u32, 0x542e_1a94_u32);
     let blocks = name.chunks_exact(16);
@@ -25,7 +26,7 @@ pub fn davies_meyer(name: &[u8]) -> u32 {
     h0 ^ h1
 }
 
-/// One block: enciphers the state under the block and adds it to itself.
+/// Encrypts the state with one block as the key, and adds the result to the state.
 fn round((h0, h1): (u32, u32), [a0, a1, a2, a3]: [u32; 4], rounds: u32) -> (u32, u32) {
     let (mut b0, mut b1, mut sum) = (h0, h1, 0_u32);
     for _ in 0..rounds {
@@ -40,8 +41,9 @@ fn round((h0, h1): (u32, u32), [a0, a1, a2, a3]: [u32; 4], rounds: u32) -> (u32,
     (h0.wrapping_add(b0), h1.wrapping_add(b1))
 }
 
-/// The last, padded block: whole words, then one word that takes the bytes left over, then the padding: the length of
-/// the whole name in every byte. Bytes are C's `signed char`: one from 0x80 up overwrites what stands above it.
+/// Builds the final block: the whole words, one word with the remaining bytes, then padding that
+/// repeats the name's length. Bytes are sign-extended like C's `signed char`, so a byte of 0x80 or
+/// more overwrites the higher bits of its word.
 #[expect(clippy::cast_possible_truncation, clippy::cast_possible_wrap, clippy::cast_sign_loss)]
 fn last_block(tail: &[u8], length: usize) -> [u32; 4] {
     let short = length as u32 | (length as u32) << 8;
@@ -56,7 +58,8 @@ fn last_block(tail: &[u8], length: usize) -> [u32; 4] {
     block
 }
 
-/// What of a name is hashed: `.hello.Xy12Ab` → `hello` (`^\.(.+)\.[^.]+$`, the first group); other names as they are.
+/// Returns the part of a name that is hashed: the first group of `^\.(.+)\.[^.]+$` if the name
+/// matches, otherwise the whole name.
 pub fn munged(name: &[u8]) -> &[u8] {
     let inner = || {
         let rest = name.strip_prefix(b".")?;
@@ -66,7 +69,7 @@ pub fn munged(name: &[u8]) -> &[u8] {
     inner().unwrap_or(name)
 }
 
-/// The hash of a name in a directory: munged, then hashed.
+/// Returns the hash of a directory entry's munged name.
 pub fn of_name(name: &[u8]) -> u32 {
     davies_meyer(munged(name))
 }
@@ -75,7 +78,7 @@ pub fn of_name(name: &[u8]) -> u32 {
 mod tests {
     use super::*;
 
-    /// Names and hashes observed on a real cluster; a file lands where GlusterFS would put it.
+    /// The names and hashes were observed on a GlusterFS cluster.
     #[test]
     fn names_hash_as_in_glusterfs() {
         let vectors: &[(&str, u32)] = &[
@@ -107,7 +110,8 @@ mod tests {
         }
     }
 
-    /// The regular expression is greedy, needs something between the dots and something behind the last one.
+    /// The pattern is greedy, and needs at least one character between the dots and after the last
+    /// dot.
     #[test]
     fn temporary_names_are_munged() {
         for (name, inner) in [(".a.b.c", "a.b"), (".hello.Xy12Ab", "hello"), (".bashrc", ".bashrc")]

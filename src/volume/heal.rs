@@ -1,45 +1,71 @@
-//! Healing: which copies are right, and which are to be made like them.
+//! Chooses the sources and sinks for self-heal.
 //!
-//! The plan is a plain function of what the copies say ([`plan`]); the [`client`](super::client::heal) carries it out. Rules, as in GlusterFS:
-//! whoever is accused by a trustworthy copy is a **sink**, the others are **sources**. Nobody accused, but copies undecided or of different size:
-//! the biggest file wins, then the one with most begun, then the newest. Everybody accused: split-brain, which only a person
-//! resolves, except for names of a directory: there the union of all is kept.
+//! [`plan`] is a pure function of the replicas' state, and [`super::client::heal`] carries it out.
+//! The rules are those of GlusterFS:
+//!
+//! * A replica that a trustworthy replica blames is a **sink**. The others are **sources**.
+//! * If none is blamed but they are dirty or differ in size, the biggest file wins, then the one
+//!   with the highest dirty count, then the newest.
+//! * If all are blamed, the file is in split-brain, and the user or a policy must choose.
+//!   Directories are the exception: their entries are merged.
 
 use serde::{Deserialize, Serialize};
 
+use super::options::FavoriteChild;
 use super::replicate::{Blames, Kids, Shape};
 use super::rpc::Inode;
 use super::xattr::Kind;
 
-/// What to do about one kind of difference between copies.
+/// How to heal one kind of difference between replicas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Plan {
-    /// Copies are equal, and nothing is undecided.
+    /// The replicas are equal and clean.
     Nothing,
-    /// Copy from one to others. With no sinks there is nothing to copy, but counters to clear.
+    /// Copy from the source to the sinks. With no sinks, only the counters need clearing.
     Copy { source: usize, sinks: Kids },
-    /// Names only: keep what any copy has.
+    /// For directory entries only: keep the union of all replicas.
     Merge,
-    /// Nobody can say which copy is right.
+    /// No replica is known to be correct.
     SplitBrain,
 }
 
-/// How a person resolves a split-brain.
+/// How to pick the source of a file in split-brain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Choice {
     Bigger,
     Newest,
-    /// What this brick has.
+    /// The replica on the brick with this index.
     Source(usize),
+    /// The replica with the latest ctime.
+    LastChanged,
+    /// A replica whose size and mtime match more than half of the set.
+    Majority,
 }
 
-/// What to do about one kind of difference. `copies`: one place a brick of the set, `None`: it did not answer.
+impl Choice {
+    /// Returns the choice that `cluster.favorite-child-policy` makes, if any.
+    pub(crate) fn of_policy(policy: FavoriteChild) -> Option<Self> {
+        match policy {
+            FavoriteChild::None => None,
+            FavoriteChild::Size => Some(Self::Bigger),
+            FavoriteChild::Ctime => Some(Self::LastChanged),
+            FavoriteChild::Mtime => Some(Self::Newest),
+            FavoriteChild::Majority => Some(Self::Majority),
+        }
+    }
+}
+
+/// Returns the plan for one kind of difference. `copies` has one item per brick of the set, which
+/// is `None` if the brick did not answer.
 pub fn plan(shape: &Shape, kind: Kind, copies: &[Option<Inode>], choice: Option<Choice>) -> Plan {
     let blames = Blames::new(shape, copies.iter().map(Option::as_ref));
-    let (holders, sources) = (blames.present(), blames.sources(kind));
+    let ineligible = blames.ineligible(kind);
+    let (holders, sources) = (blames.present() - ineligible, blames.sources(kind) - ineligible);
     if sources.is_empty() && !holders.is_empty() {
         return match (kind, choice) {
             (Kind::Entry, _) => Plan::Merge,
+            // A good replica may be on a brick that is down.
+            _ if !blames.is_split(kind) => Plan::Nothing,
             (_, None) => Plan::SplitBrain,
             (_, Some(choice)) => {
                 chosen(copies, holders, choice).map_or(Plan::SplitBrain, |source| Plan::Copy {
@@ -50,7 +76,7 @@ pub fn plan(shape: &Shape, kind: Kind, copies: &[Option<Inode>], choice: Option<
         };
     }
     if kind == Kind::Entry && blames.accused(kind).is_empty() && blames.needs(kind) {
-        // Something was begun and nobody knows who has it: no name is taken away.
+        // An operation was interrupted and its outcome is unknown, so remove no entry.
         return Plan::Merge;
     }
     let Some(source) = best(kind, &blames, copies, sources) else { return Plan::Nothing };
@@ -68,13 +94,15 @@ pub fn plan(shape: &Shape, kind: Kind, copies: &[Option<Inode>], choice: Option<
     }
 }
 
-/// Among sources: the biggest file, then most begun, then the newest; the first of equals.
+/// Picks the source: the biggest file, then the highest dirty count, then the newest, then the
+/// first.
 fn best(kind: Kind, blames: &Blames, copies: &[Option<Inode>], sources: Kids) -> Option<usize> {
     let rank = |i: usize| {
         let copy = copies[i].as_ref()?;
         let size = if kind == Kind::Data { copy.iatt.size } else { 0 };
         let time = if kind == Kind::Metadata { copy.iatt.ctime } else { copy.iatt.mtime };
-        Some((size, blames.dirty(i).get(kind), time))
+        // An interrupted migration must not turn a promoted file back into a link-to file.
+        Some((copy.linkto.is_none(), size, blames.dirty(i).get(kind), time))
     };
     sources
         .iter()
@@ -82,7 +110,7 @@ fn best(kind: Kind, blames: &Blames, copies: &[Option<Inode>], sources: Kids) ->
         .reduce(|a, b| if rank(b) > rank(a) { b } else { a })
 }
 
-/// Whether two copies differ in a way that shows without reading them.
+/// Returns true if two replicas differ in a way that is visible without reading their data.
 fn differ(kind: Kind, a: Option<&Inode>, b: Option<&Inode>) -> bool {
     let (Some(a), Some(b)) = (a, b) else { return false };
     match kind {
@@ -94,7 +122,8 @@ fn differ(kind: Kind, a: Option<&Inode>, b: Option<&Inode>) -> bool {
     }
 }
 
-/// The copy that a choice picks, the first of equals; `None` if it picks none (no copy differs, or it is not there).
+/// Returns the replica that `choice` selects, or the first of several equal ones. Returns `None` if
+/// all replicas are equal by that measure, or if the chosen brick is not in `among`.
 pub fn chosen(copies: &[Option<Inode>], among: Kids, choice: Choice) -> Option<usize> {
     let only = |rank: &dyn Fn(&Inode) -> (u64, i64, u32)| {
         let ranks: Vec<_> =
@@ -107,6 +136,12 @@ pub fn chosen(copies: &[Option<Inode>], among: Kids, choice: Choice) -> Option<u
         Choice::Bigger => only(&|c| (c.iatt.size, 0, 0)),
         Choice::Newest => only(&|c| (0, c.iatt.mtime.sec, c.iatt.mtime.nsec)),
         Choice::Source(i) => among.has(i).then_some(i),
+        Choice::LastChanged => only(&|c| (0, c.iatt.ctime.sec, c.iatt.ctime.nsec)),
+        Choice::Majority => {
+            let version = |i: usize| copies[i].as_ref().map(|c| (c.iatt.size, c.iatt.mtime));
+            let votes = |i: usize| among.iter().filter(|j| version(*j) == version(i)).count();
+            among.iter().find(|i| votes(*i) * 2 > copies.len())
+        }
     }
 }
 
@@ -124,9 +159,9 @@ mod tests {
         Inode { iatt, blame, ..Inode::default() }
     }
 
-    /// A client died while it wrote: the biggest copy wins, and the others are compared with it.
+    /// A client died during a write, so the biggest replica becomes the source.
     #[test]
-    fn undecided_copies_follow_the_biggest() {
+    fn the_biggest_dirty_replica_is_the_source() {
         let copies = [5, 9, 5].map(|size| Some(copy(size, &[("dirty", 1)])));
         let sinks = [0, 2].into_iter().collect();
         assert_eq!(
@@ -135,7 +170,6 @@ mod tests {
         );
     }
 
-    /// Mutual blame is for a person to resolve; names are merged.
     #[test]
     fn split_brain_needs_a_choice() {
         let (a, b) =
@@ -150,5 +184,23 @@ mod tests {
             copy.blame = vec![(format!("gv0-client-{slot}"), Pending::of(Kind::Entry, 1))];
         }
         assert_eq!(plan(&Shape::of(&volume(3, 3), 0), Kind::Entry, &copies, None), Plan::Merge);
+    }
+
+    #[test]
+    fn an_empty_arbiter_needs_no_heal_and_is_never_the_source() {
+        let shape = Shape { arbiters: Kids::one(2), ..Shape::of(&volume(3, 3), 0) };
+        let clean = [5, 5, 0].map(|size| Some(copy(size, &[])));
+        assert_eq!(plan(&shape, Kind::Data, &clean, None), Plan::Nothing);
+        let (first, second) = (copy(5, &[("gv0-client-1", 1)]), copy(9, &[("gv0-client-0", 1)]));
+        let split = [Some(first), Some(second), Some(copy(0, &[]))];
+        assert_eq!(plan(&shape, Kind::Data, &split, None), Plan::SplitBrain);
+    }
+
+    #[test]
+    fn the_majority_policy_needs_more_than_half() {
+        let pick = |sizes: [u64; 3]| {
+            chosen(&sizes.map(|size| Some(copy(size, &[]))), Kids::first(3), Choice::Majority)
+        };
+        assert_eq!((pick([9, 5, 5]), pick([1, 2, 3])), (Some(1), None));
     }
 }

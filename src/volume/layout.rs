@@ -1,22 +1,25 @@
-//! Who holds which names of a directory: ranges of the hash.
+//! Directory layouts: which subvolume holds which range of name hashes.
 //!
-//! Each directory exists on every subvolume (a replica set, or a brick when nothing is replicated), and on each it carries
-//! the **range** of hashes whose names belong there ([`super::xattr::DHT`]). Together the ranges cover all 2³² values. They are
-//! written once, when the directory is made; a brick that is added later holds nothing of an old directory until
-//! `rebalance fix-layout` deals the ranges out again.
+//! Every directory exists on every subvolume (a replica set, or a single brick without
+//! replication). Each copy stores the **range** of hashes that belongs to its subvolume
+//! ([`super::xattr::DHT`]), and together the ranges cover all 2³² values. They are assigned when
+//! the directory is created, so a brick added later gets no files in an existing directory until
+//! `rebalance fix-layout` reassigns the ranges.
 
-/// Sixteen bytes on disk: commit hash, type (0), start, stop; 4 × u32, big-endian, `stop` inclusive.
+/// One subvolume's hash range. On disk it is four big-endian u32: commit hash, type (0), start and
+/// stop.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Range {
-    /// Of which generation of the volume the layout is; equal to the volume's: a name that is not here is nowhere.
+    /// If this equals the volume's commit hash, a name that is missing from its hashed subvolume
+    /// does not exist anywhere.
     pub commit: u32,
     pub start: u32,
-    /// The last hash. 0–0 holds nothing.
+    /// The last hash in the range. The range 0–0 is empty.
     pub stop: u32,
 }
 
 impl Range {
-    /// As on disk.
+    /// Returns the on-disk form.
     pub fn encode(self) -> [u8; 16] {
         let mut raw = [0; 16];
         for (place, n) in raw.chunks_exact_mut(4).zip([self.commit, 0, self.start, self.stop]) {
@@ -25,7 +28,7 @@ impl Range {
         raw
     }
 
-    /// From the bytes on disk; `None` if they are none.
+    /// Parses the on-disk form. Returns `None` if it has the wrong length.
     pub fn decode(raw: &[u8]) -> Option<Self> {
         let raw: &[u8; 16] = raw.try_into().ok()?;
         let word = |i: usize| u32::from_be_bytes([raw[i], raw[i + 1], raw[i + 2], raw[i + 3]]);
@@ -36,22 +39,23 @@ impl Range {
         self.start == 0 && self.stop == 0
     }
 
-    fn contains(self, hash: u32) -> bool {
+    pub(crate) fn contains(self, hash: u32) -> bool {
         !self.is_empty() && (self.start..=self.stop).contains(&hash)
     }
 }
 
-/// A directory's ranges, one place a subvolume, in the volume's order; `None`: that copy of the directory has none.
+/// A directory's ranges, one per subvolume in the volume's order. `None` means that this copy of
+/// the directory has no range.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Layout(pub Vec<Option<Range>>);
 
 impl Layout {
-    /// The subvolume that a hash belongs to.
+    /// Returns the subvolume that a hash belongs to.
     pub fn find(&self, hash: u32) -> Option<usize> {
         self.0.iter().position(|r| r.is_some_and(|r| r.contains(hash)))
     }
 
-    /// Whether every hash belongs to exactly one subvolume.
+    /// Returns true if every hash belongs to exactly one subvolume.
     pub fn is_whole(&self) -> bool {
         let mut ranges: Vec<_> = self.0.iter().flatten().filter(|r| !r.is_empty()).collect();
         ranges.sort_by_key(|r| r.start);
@@ -65,27 +69,53 @@ impl Layout {
         !ranges.is_empty() && next.is_none()
     }
 
-    /// Deals out all hashes for the directory at `path` (`/`, `/d1/e`) in equal parts. The subvolumes take their turns in the order of
-    /// their names (as strings: `gv0-client-10` comes before `gv0-client-2`), beginning with the one that the path's own hash picks. `None`: it is away
-    /// and gets nothing.
+    /// Divides the hashes equally for the directory at `path` (`/`, `/d1/e`).
+    ///
+    /// Subvolumes get their ranges in the string order of their names (`gv0-client-10` comes before
+    /// `gv0-client-2`), starting with the one that the path's hash selects. A subvolume whose name
+    /// is `None` gets an empty range.
     pub fn assign(path: &[u8], commit: u32, names: &[Option<String>]) -> Self {
+        Self::assign_weighted(path, commit, names, &vec![1; names.len()])
+    }
+
+    /// Like [`Layout::assign`], but each range is proportional to its subvolume's weight.
+    pub(crate) fn assign_weighted(
+        path: &[u8],
+        commit: u32,
+        names: &[Option<String>],
+        weights: &[u64],
+    ) -> Self {
         let mut order: Vec<usize> = (0..names.len()).filter(|i| names[*i].is_some()).collect();
         order.sort_by_key(|i| &names[*i]);
         let mut layout = Self(vec![Some(Range { commit, start: 0, stop: 0 }); names.len()]);
-        let count = u32::try_from(order.len()).unwrap_or(u32::MAX).max(1);
-        let first = super::hash::of_name(path) % count;
-        order.rotate_left(first as usize);
-        let width = u32::MAX / count;
-        for (turn, i) in (0..count).zip(order) {
-            let start = turn * width;
-            let stop = if turn + 1 == count { u32::MAX } else { start + width - 1 };
+        let first = super::hash::of_name(path) as usize % order.len().max(1);
+        order.rotate_left(first);
+        let weight = |i: usize| u128::from(weights[i].max(1));
+        let total: u128 = order.iter().map(|i| weight(*i)).sum();
+        let mut start = 0_u32;
+        for (turn, &i) in order.iter().enumerate() {
+            // A range needs at least two hashes, because 0–0 means "empty".
+            let width = ((u128::from(u32::MAX) * weight(i) / total) as u32).max(2);
+            let is_last = turn + 1 == order.len();
+            let stop = if is_last { u32::MAX } else { start.saturating_add(width - 1) };
             layout.0[i] = Some(Range { commit, start, stop });
+            start = stop.saturating_add(1);
         }
         layout
     }
 
-    /// The same ranges, permuted among the subvolumes so that as little as possible changes hands compared with `old`
-    /// (only among ranges of one width, as when all bricks are of one size). `fix-layout` uses it.
+    /// Returns the same ranges with another commit hash.
+    pub(crate) fn with_commit(&self, commit: u32) -> Self {
+        Self(
+            self.0
+                .iter()
+                .map(|range| Some(Range { commit, ..range.unwrap_or_default() }))
+                .collect(),
+        )
+    }
+
+    /// Swaps ranges between subvolumes so that as few hashes as possible move compared with `old`.
+    /// Only ranges of equal width are swapped, so that each subvolume keeps its share.
     #[must_use]
     pub fn kept_close_to(mut self, old: &Self) -> Self {
         let overlap = |a: Option<Range>, b: Option<Range>| match (a, b) {
@@ -101,7 +131,10 @@ impl Layout {
                 let before = |i: usize| old.0.get(i).copied().flatten();
                 let now = overlap(self.0[i], before(i)) + overlap(self.0[j], before(j));
                 let swapped = overlap(self.0[j], before(i)) + overlap(self.0[i], before(j));
-                if swapped > now {
+                let width = |i: usize| self.0[i].map_or(0, |r| r.stop - r.start);
+                // The last range also takes the remainder of the division.
+                let is_same_width = width(i).abs_diff(width(j)) as usize <= places.len();
+                if swapped > now && is_same_width {
                     self.0.swap(i, j);
                 }
             }
@@ -122,7 +155,7 @@ mod tests {
         layout.0.iter().map(|r| r.map_or((0, 0), |r| (r.start, r.stop))).collect()
     }
 
-    /// Four equal bricks: the ranges that were read from the bricks of a real volume.
+    /// The expected ranges were read from the bricks of a GlusterFS volume.
     #[test]
     fn the_root_of_four_equal_bricks() {
         let layout = Layout::assign(b"/", 1, &names(4));
@@ -141,7 +174,7 @@ mod tests {
 
     /// Names are compared as strings, so `client-10` comes before `client-2`.
     #[test]
-    fn subvolumes_take_turns_in_the_order_of_their_names() {
+    fn ranges_are_assigned_in_name_order() {
         let layout = Layout::assign(b"/", 1, &names(11));
         let first = super::super::hash::of_name(b"/") as usize % 11;
         let by_name = ["0", "1", "10", "2", "3", "4", "5", "6", "7", "8", "9"];
@@ -149,9 +182,9 @@ mod tests {
         assert_eq!(layout.0[begins].unwrap().start, 0);
     }
 
-    /// A brick that is away gets nothing; holes and overlaps are seen.
+    /// A subvolume that is down gets no range, and holes are detected.
     #[test]
-    fn whole_means_every_hash_once() {
+    fn a_whole_layout_covers_every_hash_once() {
         let mut names = names(3);
         names[1] = None;
         let mut layout = Layout::assign(b"/x", 1, &names);
@@ -161,7 +194,7 @@ mod tests {
         assert!(!Layout::default().is_whole());
     }
 
-    /// After a fourth brick joins, most hashes of the three stay where they were.
+    /// After a fourth brick is added, at least half of the hashes stay on their brick.
     #[test]
     fn fix_layout_moves_little() {
         let old = Layout::assign(b"/", 1, &names(3));
@@ -169,5 +202,14 @@ mod tests {
         assert!(new.is_whole());
         let stays = (0..=255_u32).filter(|h| old.find(h << 24) == new.find(h << 24)).count();
         assert!(stays >= 128, "{stays} of 256");
+    }
+
+    #[test]
+    fn ranges_are_proportional_to_weights() {
+        let old = Layout::assign(b"/d1", 1, &names(2));
+        let layout = Layout::assign_weighted(b"/", 1, &names(2), &[1, 3]).kept_close_to(&old);
+        assert!(layout.is_whole());
+        let on_first = (0..=255_u32).filter(|h| layout.find(h << 24 | 99) == Some(0)).count();
+        assert_eq!(on_first, 64);
     }
 }

@@ -1,17 +1,23 @@
-//! # The replicated volume: GlusterFS's behaviour, small and real
+//! # A distributed, replicated volume that behaves like GlusterFS
 //!
-//! A **volume** makes one file system of directories on several servers, the **bricks**. There is no server of names and no
-//! table of places: the hash of a name says which bricks it is on ([`hash`], [`layout`]); each file lies on those bricks as a plain
-//! file, with everything else that the volume must know in its extended attributes ([`xattr`]). A client talks to all copies itself;
-//! it writes to each and lets those that got a write remember who did not ([`replicate`]); a healer later copies what was
-//! missed ([`heal`]).
+//! A **volume** combines directories on several servers, the **bricks**, into one file system.
+//! There is no metadata server: the hash of a file's name selects its bricks ([`hash`],
+//! [`layout`]). Each brick stores the file as a plain file and keeps the volume's own metadata in
+//! extended attributes ([`xattr`]). The client writes to every replica itself. Replicas that
+//! received a write record which ones missed it ([`replicate`]), and self-heal later copies the
+//! missed changes ([`heal`]).
 //!
-//! Pure parts: [`gfid`], [`hash`], [`layout`], [`xattr`], [`replicate`], [`heal`], [`definition`],
-//! [`options`]. The roles around them:
-//! [`brick`] (serves one directory), [`client`] (FUSE mount, self-heal daemon, migration), [`glusterd`] (owns the definitions, starts the others). [`rpc`] is what clients and bricks say to
-//! each other, [`handshake`] what everybody says to a manager.
+//! The pure modules are [`gfid`], [`hash`], [`layout`], [`xattr`], [`replicate`], [`heal`],
+//! [`definition`] and [`options`]. The processes built on them are:
 //!
-//! Left out: dispersed volumes, shards, quota, snapshots, geo-replication.
+//! * [`brick`], which serves one directory;
+//! * [`client`]: the FUSE mount, the self-heal daemon and the rebalance worker;
+//! * [`glusterd`], which owns the volume definitions and starts the other processes.
+//!
+//! [`rpc`] is the protocol between clients and bricks. [`handshake`] is the protocol for talking to
+//! glusterd.
+//!
+//! Not implemented: dispersed volumes, sharding, quotas, snapshots and geo-replication.
 
 pub mod brick;
 pub mod client;

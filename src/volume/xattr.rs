@@ -1,10 +1,11 @@
-//! The extended attributes in which a volume keeps its truth on the bricks: names and encodings.
+//! The names and encodings of the extended attributes that hold a volume's metadata on the bricks.
 //!
-//! Everything that GlusterFS knows about a file beyond what the file system under the brick holds is in attributes of
-//! the file itself: who it is (`gfid`), whose copy is behind (`afr.…`), which range of hashes a directory
-//! holds (`glusterfs.dht`), its times as the client saw them (`glusterfs.mdata`). Encodings are big-endian.
+//! Each file carries its identity (`gfid`), the changes that other replicas missed (`afr.…`) and
+//! its timestamps as set by the client (`glusterfs.mdata`). A directory also carries its hash range
+//! (`glusterfs.dht`). All encodings are big-endian.
 //!
-//! GlusterFS has them under `trusted.`, which is root's alone. Here they are under `user.`, and `getfattr` shows them by their real names.
+//! GlusterFS stores these under `trusted.`, which requires root. Terrarium stores them under
+//! `user.`, and its `getfattr` shows them under the GlusterFS names.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,62 +15,72 @@ use super::gfid::Gfid;
 pub const GFID: &str = "user.gfid";
 /// The volume's id, 16 raw bytes, on the brick's root.
 pub const VOLUME_ID: &str = "user.glusterfs.volume-id";
-/// Times as the client saw them ([`Mdata`]).
+/// The timestamps as set by the client ([`Mdata`]).
 pub const MDATA: &str = "user.glusterfs.mdata";
-/// A directory's range of hashes on this brick ([`super::layout::Range`]).
+/// A directory's hash range on this brick ([`super::layout::Range`]).
 pub const DHT: &str = "user.glusterfs.dht";
 /// On a link-to file: the name of the subvolume that has the data, with a trailing NUL.
 pub const LINKTO: &str = "user.glusterfs.dht.linkto";
-/// On the copy of a directory on the subvolume that its name hashes to.
+/// Marks both ends of a file's migration between subvolumes while it is in progress.
+pub const MIGRATION: &str = "user.glusterfs.dht.migration";
+/// Marks the copy of a directory on the subvolume that the directory's name hashes to.
 pub const MDS: &str = "user.glusterfs.dht.mds";
-/// What is under way or undecided ([`Pending`]).
+/// Counts changes that are in progress or whose outcome is unknown ([`Pending`]).
 pub const DIRTY: &str = "user.afr.dirty";
-/// Every accusation begins so; the accused brick's client name follows.
+/// The prefix of the pending counters. The client name of the blamed brick follows.
 pub const AFR: &str = "user.afr.";
-/// One per name of a file that is no directory; 16 hex digits follow.
+/// The prefix of the attributes that record a file's hard links, one each. 16 hex digits follow.
 pub const GFID2PATH: &str = "user.gfid2path.";
 
-/// Whether a key belongs to the volume itself, so that neither listing nor changing it is for users of a mount.
+/// Returns true for the volume's own attributes, which users of a mount cannot list or change.
 pub fn is_internal(key: &[u8]) -> bool {
     let known =
         |rest: &[u8]| [&b"gfid"[..], b"afr.", b"glusterfs."].iter().any(|p| rest.starts_with(p));
     [&b"trusted."[..], b"user."].iter().any(|space| key.strip_prefix(*space).is_some_and(known))
 }
 
-/// The key under which a name of a file is recorded: `user.gfid2path.` and the xxhash of `<parent>/<name>`.
-/// The value is `<parent>/<name>` itself.
+/// Returns the key and value that record one hard link of a file. The value is `<parent>/<name>`,
+/// and the key is `user.gfid2path.` followed by the xxHash of the value.
 pub fn gfid2path(parent: Gfid, name: &[u8]) -> (String, Vec<u8>) {
     let mut value = format!("{parent}/").into_bytes();
     value.extend_from_slice(name);
     (format!("{GFID2PATH}{:016x}", xxhash_rust::xxh64::xxh64(&value, 0)), value)
 }
 
-/// Counters of operations that a copy missed: 3 × u32, big-endian: data, metadata, entry.
+/// Returns the parent and name in a `gfid2path` attribute, or `None` for any other attribute.
+pub(crate) fn parse_gfid2path<'a>(key: &[u8], value: &'a [u8]) -> Option<(Gfid, &'a [u8])> {
+    key.strip_prefix(GFID2PATH.as_bytes())?;
+    let parent = Gfid::parse(std::str::from_utf8(value.get(..36)?).ok()?)?;
+    Some((parent, value.get(37..)?))
+}
+
+/// The AFR changelog: three big-endian u32 counters for data, metadata and entry operations.
 ///
-/// As `user.afr.<V>-client-<N>` on one copy it is that copy's accusation of brick N; as `user.afr.dirty` it counts what was
-/// begun here and not ended.
+/// In `user.afr.<V>-client-<N>`, they count the operations that brick N missed: this replica
+/// **blames** brick N. In `user.afr.dirty`, they count operations that started here and have not
+/// finished.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash, Serialize, Deserialize)]
 pub struct Pending {
-    /// Writes, truncations.
+    /// Writes and truncations.
     pub data: u32,
-    /// Mode, owner, times, attributes.
+    /// Changes of mode, owner, timestamps and extended attributes.
     pub metadata: u32,
     pub entry: u32,
 }
 
-/// What kind of change a counter counts.
+/// The kind of change that a counter counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// Writes, truncations.
+    /// Writes and truncations.
     Data,
-    /// Mode, owner, times, attributes.
+    /// Changes of mode, owner, timestamps and extended attributes.
     Metadata,
     Entry,
 }
 
 impl Pending {
-    /// `n` in the counter of `kind`, 0 in the others.
+    /// Returns counters with `n` for `kind` and 0 for the other kinds.
     pub fn of(kind: Kind, n: u32) -> Self {
         let mut pending = Self::default();
         *pending.at(kind) = n;
@@ -92,12 +103,12 @@ impl Pending {
         self == Self::default()
     }
 
-    /// Whether adding it makes some counter larger.
+    /// Returns true if adding these counters increases any counter.
     pub fn is_more(self) -> bool {
         [self.data, self.metadata, self.entry].iter().any(|n| n.cast_signed() > 0)
     }
 
-    /// Counter by counter, wrapping, as the bricks add.
+    /// Adds the counters pairwise, wrapping on overflow as the bricks do.
     #[must_use]
     pub fn plus(self, other: Self) -> Self {
         Self {
@@ -107,7 +118,7 @@ impl Pending {
         }
     }
 
-    /// What added to it gives zero.
+    /// Returns the counters that cancel these when added.
     #[must_use]
     pub fn negated(self) -> Self {
         Self {
@@ -117,7 +128,7 @@ impl Pending {
         }
     }
 
-    /// Twelve bytes, as on disk.
+    /// Returns the 12-byte on-disk form.
     pub fn encode(self) -> [u8; 12] {
         let mut raw = [0; 12];
         for (place, n) in raw.chunks_exact_mut(4).zip([self.data, self.metadata, self.entry]) {
@@ -126,7 +137,7 @@ impl Pending {
         raw
     }
 
-    /// From the bytes on disk; anything that is not twelve bytes long counts as nothing.
+    /// Parses the on-disk form. A value that is not 12 bytes long counts as zero.
     pub fn decode(raw: &[u8]) -> Self {
         let word = |i: usize| {
             raw.get(i..i + 4).map_or(0, |w| u32::from_be_bytes([w[0], w[1], w[2], w[3]]))
@@ -156,17 +167,17 @@ pub struct Mdata {
     pub ctime: Time,
     /// Last change of the contents.
     pub mtime: Time,
-    /// Last access, as far as it is kept.
+    /// Last access. Reads do not update it.
     pub atime: Time,
 }
 
 impl Mdata {
-    /// Everything happened at `time`.
+    /// Returns a record with all three timestamps set to `time`.
     pub fn at(time: Time) -> Self {
         Self { ctime: time, mtime: time, atime: time }
     }
 
-    /// 57 bytes, as on disk.
+    /// Returns the 57-byte on-disk form.
     pub fn encode(&self) -> [u8; 57] {
         let mut raw = [0; 57];
         raw[0] = 1;
@@ -177,7 +188,7 @@ impl Mdata {
         raw
     }
 
-    /// From the bytes on disk; `None` if they are of another version.
+    /// Parses the on-disk form. Returns `None` for another length or version.
     pub fn decode(raw: &[u8]) -> Option<Self> {
         if raw.len() != 57 || raw[0] != 1 {
             return None;
@@ -193,7 +204,8 @@ impl Mdata {
 mod tests {
     use super::*;
 
-    /// Counters as they were captured on a brick after two batches of writes with one brick away.
+    /// The bytes were captured on a GlusterFS brick after two batches of writes with one brick
+    /// down.
     #[test]
     fn counters_are_three_big_endian_words() {
         let raw = [0, 0, 0, 2, 0, 0, 0, 2, 0, 0, 0, 0];
@@ -203,7 +215,7 @@ mod tests {
         assert!(Pending::decode(b"short").is_zero());
     }
 
-    /// Times survive; the record is as long as on a real brick.
+    /// The record round-trips and has the same length as in GlusterFS.
     #[test]
     fn mdata_is_57_bytes() {
         let mdata =
@@ -214,9 +226,9 @@ mod tests {
         assert_eq!(Mdata::decode(&raw[1..]), None);
     }
 
-    /// What a mount hides, in both spellings; what people set themselves stays visible.
+    /// Internal keys are hidden under both prefixes, and users' keys stay visible.
     #[test]
-    fn the_volumes_own_keys_are_hidden() {
+    fn internal_keys_are_hidden() {
         for key in ["trusted.gfid", "user.gfid", "user.afr.dirty", "user.glusterfs.dht"] {
             assert!(is_internal(key.as_bytes()), "{key}");
         }

@@ -255,7 +255,7 @@ mod tests {
             .iter()
             .map(|files| files.iter().map(|file| (&*file.path, file)).collect())
             .collect();
-        copies(&Shape { slots, quorum: false }, &lists, path)
+        copies(&Shape { slots, ..Shape::default() }, &lists, path)
     }
 
     #[test]

@@ -1,56 +1,82 @@
-//! `glusterfs`: a client of a volume as a process: the mount, the self-heal daemon, or the mover of files. A mount goes into the
-//! background when it is there; managers start the other two.
+//! `glusterfs`: the client process, which runs as a mount, a self-heal daemon or a rebalance
+//! worker. A mount moves to the background once it is ready. glusterd starts the other two.
 
 use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Write};
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::{Command, ExitCode, Stdio};
+use std::time::Duration;
 
 use clap::Parser;
 
+use crate::i18n::Message;
 use crate::tools::args::parse;
+use crate::volume::client::mount::MountOptions;
 use crate::volume::client::volfile_server::Source;
 use crate::volume::client::{processes, rebalance, self_heal_daemon};
-use crate::volume::glusterd::change::DefragMode;
+use crate::volume::handshake::DefragMode;
 
 #[derive(Parser, Debug, Clone)]
 #[command(
     name = "glusterfs",
     version = "10.3",
     args_override_self = true,
-    about = "Mount a volume, heal it, or move its files"
+    about = "Mount, heal or rebalance a volume"
 )]
 struct Arguments {
-    /// What to be
+    /// The role of this process
     #[arg(long, default_value = "fuse", value_parser = ["fuse", "glustershd", "rebalance"])]
     process_name: String,
-    /// A server to get the volume from; may be given more than once
+    /// A server to fetch the volume definition from; may be repeated
     #[arg(short = 's', long = "volfile-server", value_name = "SERVER")]
     servers: Vec<String>,
-    /// Which volume
+    /// The volume to use
     #[arg(long, value_name = "/VOLUME", default_value = "")]
     volfile_id: String,
-    /// The volume's definition from a file instead
+    /// Read the volume definition from this file instead
     #[arg(long, value_name = "FILE.json", conflicts_with = "servers")]
     volume_file: Option<PathBuf>,
-    /// The machine that it runs on [default: this host's name]
+    /// The machine that this client runs on [default: the current one]
     #[arg(long)]
     machine: Option<String>,
-    /// What to move
+    /// What the rebalance worker does
     #[arg(long, value_enum, default_value = "rebalance")]
     mode: DefragMode,
     /// Mount read-only
     #[arg(long)]
     read_only: bool,
+    /// Mount this directory of the volume instead of its root
+    #[arg(long, value_name = "DIR", default_value = "")]
+    subdir_mount: String,
+    /// Make every file reachable as .gfid/GFID
+    #[arg(long)]
+    aux_gfid_mount: bool,
+    /// Enforce POSIX ACLs
+    #[arg(long)]
+    acl: bool,
+    /// How long the kernel may cache attributes
+    #[arg(long, value_name = "SECONDS", default_value = "1", value_parser = seconds)]
+    attribute_timeout: Duration,
+    /// How long the kernel may cache names
+    #[arg(long, value_name = "SECONDS", default_value = "1", value_parser = seconds)]
+    entry_timeout: Duration,
     /// Stay in the foreground
     #[arg(short = 'N', long)]
     no_daemon: bool,
-    /// Where
+    /// The mount point
     point: Option<PathBuf>,
 }
 
-/// The tool. See `glusterfs --help`.
+/// Parses a cache timeout.
+pub(crate) fn seconds(text: &str) -> Result<Duration, Message> {
+    let seconds = text.parse::<f64>().ok().filter(|seconds| (0.0..=86_400.0).contains(seconds));
+    seconds
+        .map(Duration::from_secs_f64)
+        .ok_or_else(|| Message::new("volume-bad-timeout").with("value", text))
+}
+
+/// Runs the tool. See `glusterfs --help`.
 pub fn main(args: &[OsString]) -> ExitCode {
     let arguments: Arguments = parse("glusterfs", args);
     let (source, machine, volume_id) =
@@ -73,7 +99,7 @@ fn source(arguments: &Arguments) -> Source {
     }
 }
 
-/// The machine's name: as told, else for daemons their server, else this host's name.
+/// Returns `--machine` if given, else a daemon's server, else the current machine.
 fn machine(arguments: &Arguments) -> String {
     let own =
         || nix::unistd::gethostname().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
@@ -81,10 +107,10 @@ fn machine(arguments: &Arguments) -> String {
     arguments.machine.clone().or_else(server).unwrap_or_else(own)
 }
 
-/// What a mount says when it is there.
+/// The line that the mount process prints when it is ready.
 const MOUNTED: &str = "mounted";
 
-/// Runs the mount as a process of its own, and returns when it is there or could not be.
+/// Starts the mount as a separate process and waits until it is ready or has failed.
 pub fn background(args: &[OsString], log: Stdio) -> io::Result<()> {
     let mut command = Command::new("/proc/self/exe");
     command.arg0("glusterfs").arg("--no-daemon").args(args).process_group(0);
@@ -101,13 +127,22 @@ pub fn background(args: &[OsString], log: Stdio) -> io::Result<()> {
 }
 
 fn mount(arguments: &Arguments, source: &Source, machine: &str) -> io::Result<()> {
-    // Who asked may be gone; the mount stays.
+    // Ignore write errors: the mount must outlive the process that started it.
     let tell = |text: &str| drop(writeln!(io::stdout(), "{text}"));
     let outcome = match &arguments.point {
-        None => Err(io::Error::other("no mount point was given")),
+        None => Err(io::Error::other(Message::new("volume-no-mount-point").to_string())),
         Some(point) => {
-            let how = (point.as_path(), arguments.read_only);
-            processes::mount(source, machine, &arguments.volfile_id, how, || tell(MOUNTED))
+            let options = MountOptions {
+                read_only: arguments.read_only,
+                subdirectory: arguments.subdir_mount.clone(),
+                aux_gfid: arguments.aux_gfid_mount,
+                acl: arguments.acl,
+                attribute_timeout: arguments.attribute_timeout,
+                entry_timeout: arguments.entry_timeout,
+            };
+            processes::mount_with(source, machine, &arguments.volfile_id, (point, options), || {
+                tell(MOUNTED)
+            })
         }
     };
     outcome.inspect_err(|error| tell(&error.to_string()))

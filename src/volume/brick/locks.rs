@@ -1,8 +1,9 @@
-//! Who may change what: the brick's table of locks. Pure.
+//! The brick's table of internal locks. This module is pure.
 //!
-//! Clients lock before they change copies, so that all copies see changes in one order. A lock is exclusive and belongs to a session. In
-//! the entry domain a lock on one name excludes that name and the lock on all names; other names of the directory stay free. Who
-//! cannot have a lock may wait, first come first served.
+//! Clients lock before they change replicas, so that all replicas see the changes in the same
+//! order. A lock is exclusive and belongs to a session. A lock on one directory entry conflicts
+//! with locks on that entry and on the whole directory, but not with locks on other entries.
+//! Waiters are served in order of arrival.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -12,14 +13,15 @@ use crate::volume::rpc::{Domain, Lock};
 /// A connection that holds locks.
 pub type Session = u64;
 
-/// Locks of one inode in one domain.
+/// The locks on one inode in one domain.
 #[derive(Debug, Default)]
 struct Queue<W> {
     held: Vec<(Lock, Session)>,
     waiting: VecDeque<(Lock, Session, W)>,
 }
 
-/// All locks of a brick. `W` is what the caller wants back when a waiting lock is granted.
+/// All locks of a brick. `W` is a value that is returned to the caller when a waiting lock is
+/// granted.
 #[derive(Debug)]
 pub struct Locks<W> {
     queues: BTreeMap<(Domain, Gfid), Queue<W>>,
@@ -32,8 +34,9 @@ impl<W> Default for Locks<W> {
 }
 
 impl<W> Locks<W> {
-    /// Asks for a lock; gives whether it is held now. `wait` is kept and given back by a later call when the lock is granted; `None`: do not wait.
-    /// A session that holds the lock already has it.
+    /// Requests a lock and returns true if the session now holds it, or already did. Otherwise, if
+    /// `wait` is `Some`, the request is queued, and a later call returns the value when it grants
+    /// the lock.
     pub fn lock(&mut self, session: Session, lock: &Lock, wait: Option<W>) -> bool {
         let queue = self
             .queues
@@ -53,7 +56,7 @@ impl<W> Locks<W> {
         granted
     }
 
-    /// Gives a lock back. Returns those whose turn it is now.
+    /// Releases a lock. Returns the waiters that are granted their locks as a result.
     #[must_use]
     pub fn unlock(&mut self, session: Session, lock: &Lock) -> Vec<W> {
         let key = (lock.domain, lock.gfid);
@@ -62,7 +65,8 @@ impl<W> Locks<W> {
         self.grant(key)
     }
 
-    /// The session ended: all its locks go, and it waits no longer. Returns those whose turn it is now.
+    /// Releases a session's locks and cancels its waits. Returns the waiters that are granted their
+    /// locks as a result.
     #[must_use]
     pub fn end(&mut self, session: Session) -> Vec<W> {
         let keys: Vec<_> = self.queues.keys().copied().collect();
@@ -79,7 +83,23 @@ impl<W> Locks<W> {
         granted
     }
 
-    /// Lets everybody in who can be, in order of arrival.
+    /// Returns true if any session other than `session` holds or waits for a lock.
+    pub(super) fn is_used_by_others(&self, session: Session) -> bool {
+        self.queues.values().any(|queue| {
+            queue.held.iter().any(|(_, holder)| *holder != session)
+                || queue.waiting.iter().any(|(_, waiter, _)| *waiter != session)
+        })
+    }
+
+    /// Returns every lock, with true if it is held and false if it is being waited for.
+    pub(super) fn all(&self) -> impl Iterator<Item = (&Lock, bool)> {
+        self.queues.values().flat_map(|queue| {
+            let held = queue.held.iter().map(|(lock, _)| (lock, true));
+            held.chain(queue.waiting.iter().map(|(lock, ..)| (lock, false)))
+        })
+    }
+
+    /// Grants every waiting lock that no longer conflicts, in order of arrival.
     fn grant(&mut self, key: (Domain, Gfid)) -> Vec<W> {
         let Some(queue) = self.queues.get_mut(&key) else { return vec![] };
         let mut granted = Vec::new();
@@ -119,13 +139,12 @@ mod tests {
         }
     }
 
-    /// One holder; the next one waits, and the lock passes on in order of arrival.
     #[test]
-    fn locks_pass_on_in_order() {
+    fn waiters_are_granted_in_order() {
         let mut locks = Locks::default();
         assert!(locks.lock(1, &inode(), None));
         assert!(!locks.lock(2, &inode(), Some('b')));
-        assert!(!locks.lock(3, &inode(), None), "who does not wait is refused");
+        assert!(!locks.lock(3, &inode(), None), "a busy lock is refused without waiting");
         assert!(!locks.lock(3, &inode(), Some('c')));
         assert_eq!(locks.unlock(1, &inode()), ['b']);
         assert_eq!(locks.unlock(2, &inode()), ['c']);
@@ -133,15 +152,14 @@ mod tests {
         assert!(locks.queues.is_empty());
     }
 
-    /// Two names of a directory do not meet; all names at once meet every one.
     #[test]
-    fn names_are_locked_one_by_one_or_all() {
+    fn a_directory_lock_conflicts_with_every_entry_lock() {
         let mut locks = Locks::<()>::default();
         assert!(locks.lock(1, &entry(Some("a")), None));
         assert!(locks.lock(2, &entry(Some("b")), None));
         assert!(!locks.lock(2, &entry(Some("a")), None));
         assert!(!locks.lock(3, &entry(None), Some(())));
-        assert!(!locks.lock(4, &entry(Some("c")), None), "nobody overtakes who waits for all");
+        assert!(!locks.lock(4, &entry(Some("c")), None), "a waiting directory lock goes first");
         assert!(locks.unlock(1, &entry(Some("a"))).is_empty());
         assert_eq!(locks.unlock(2, &entry(Some("b"))).len(), 1);
     }

@@ -1,135 +1,200 @@
-//! # The brick: one server of one directory
+//! # The brick, which serves one directory
 //!
-//! A brick carries out what clients ask, in the order in which each asks it, on plain files ([`posix`]). It knows nothing of
-//! other bricks, of replication or of the volume's shape. What it adds to the file system is what clients need to agree among
-//! themselves: locks ([`locks`]), counters of what others missed with an index of who has any, and who else is there ([`sessions`]).
+//! A brick runs each client's requests in order on plain files ([`posix`]). It never talks to other
+//! bricks. On top of the file system it provides what clients need to coordinate: locks
+//! ([`locks`]), leases, and pending counters with their indices.
 //!
-//! [`Brick`] is all of that without sockets: requests in, messages out through an [`Outbox`] a session. [`server`] puts it on TCP.
+//! [`Brick`] has no sockets: it takes requests and sends messages to each session's [`Outbox`].
+//! [`server`] runs it over TCP.
 //!
-//! Left out: quota, trash, changelog, bit-rot signatures, access-control lists of its own (the kernel of the mount checks).
+//! Not implemented: quotas, trash, the changelog and bit-rot signatures. The brick does not check
+//! permissions, because the mount's kernel does.
 
+mod admin;
+mod config;
+mod file_locks;
+mod leases;
 pub mod locks;
 pub mod posix;
 pub mod process;
 pub mod server;
 mod sessions;
+mod statistics;
 
 use parking_lot::Mutex;
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::time::Instant;
 
 use bytes::Bytes;
+use nix::errno::Errno;
 
+use self::config::Config;
+use self::file_locks::FileLocks;
+use self::leases::Lease;
 use self::locks::{Locks, Session};
 use self::posix::Store;
+use self::statistics::{Sample, Statistics};
 use super::gfid::Gfid;
-use super::rpc::{Fop, Hello, Iatt, Inode, Lock, Reply, Request, ToClient};
+use super::rpc::admin::ClientStatus;
+use super::rpc::{Domain, Fop, Hello, Iatt, Inode, Lock, Reply, Request, ToClient};
 
-/// Where messages to one client go. Called from any thread; must not call back into the brick.
+/// The destination of the messages for one client. It is called from any thread, and must not call
+/// back into the brick.
 pub trait Outbox: Send + Sync {
-    /// Sends a message with its payload. Failure shows as the end of the session.
+    /// Sends a message with its payload. A failure ends the session.
     fn send(&self, message: &ToClient, payload: &[u8]);
+
+    /// Returns the connection's address and traffic for `volume status clients`.
+    fn status(&self) -> ClientStatus {
+        ClientStatus::default()
+    }
 }
 
-/// A served directory and everybody who is connected to it.
+/// A directory and the clients that are connected to it.
 pub struct Brick {
     pub store: Store,
     state: Mutex<State>,
-    blaming: AtomicBool,
+    statistics: Mutex<Statistics>,
 }
 
 #[derive(Default)]
 struct State {
     locks: Locks<Work>,
+    file_locks: FileLocks,
     sessions: HashMap<Session, Client>,
     next: Session,
-    /// Unlinked files, and the clients that may have them open.
+    /// Unlinked files, with the clients that may have them open.
     kept: HashMap<Gfid, HashSet<Gfid>>,
+    /// Requests that are waiting for a recalled lease to end.
+    blocked: Vec<Work>,
+    config: Option<Config>,
 }
 
 struct Client {
     outbox: Arc<dyn Outbox>,
     hello: Option<Hello>,
-    /// What it was told last.
-    may_cache: bool,
+    lease: Lease,
+    /// The client's host name and address, as it reported them.
+    names: Vec<String>,
+    /// The version of the client's volume definition, if it reported one.
+    version: Option<u64>,
+    /// True if the `auth.*` options refuse this client.
+    refused: bool,
+    /// The number of descriptors that the client has open for each file.
+    open: HashMap<Gfid, u64>,
 }
 
-/// A request that is being carried out, or that waits for a lock.
+/// A request that is running or waiting.
 struct Work {
     session: Session,
     id: u64,
     todo: VecDeque<Fop>,
     done: Vec<Result<Reply, i32>>,
-    /// What was sent along; then what was read.
+    /// The data to write.
     payload: Bytes,
 }
 
 impl Brick {
     pub fn new(store: Store) -> Self {
-        let blaming = AtomicBool::new(store.blaming() > 0);
-        Self { store, state: Mutex::default(), blaming }
+        Self { store, state: Mutex::default(), statistics: Mutex::default() }
     }
 
-    /// Carries out a request; its answer, and whatever else it causes, goes to the outboxes.
+    /// Runs a request. Its answer, and any other messages that it causes, go to the outboxes.
     pub fn handle(&self, session: Session, request: Request, payload: Bytes) {
         let todo = VecDeque::from(request.fops);
         let done = Vec::with_capacity(todo.len());
-        self.work(vec![Work { session, id: request.id, todo, done, payload }]);
+        self.run_all(vec![Work { session, id: request.id, todo, done, payload }]);
     }
 
-    /// Carries out requests and those that they let go on.
-    fn work(&self, mut waiting: Vec<Work>) {
-        while !waiting.is_empty() {
-            let next = std::mem::take(&mut waiting);
-            for work in next {
-                waiting.extend(self.one(work));
+    /// Runs these requests, and then the waiting requests that they unblock.
+    fn run_all(&self, mut ready: Vec<Work>) {
+        while !ready.is_empty() {
+            for work in std::mem::take(&mut ready) {
+                self.run(work, &mut ready);
             }
         }
     }
 
-    /// Carries out one request as far as it goes; gives those whose locks became free.
-    fn one(&self, mut work: Work) -> Vec<Work> {
-        let mut freed = Vec::new();
-        let mut read = None;
+    /// Runs one request until it ends or must wait. Requests that it unblocks are added to `ready`.
+    fn run(&self, mut work: Work, ready: &mut Vec<Work>) {
+        let (session, mut read) = (work.session, None);
         while let Some(fop) = work.todo.pop_front() {
-            if let Fop::Lock { lock, wait } = &fop {
-                match self.lock(work, lock, *wait) {
-                    Some(back) => work = back,
-                    None => return freed,
+            let failed = work.done.last().is_some_and(Result::is_err);
+            let sample = Sample::start(&fop, work.payload.len());
+            let result = match fop {
+                Fop::Unlock { lock } => {
+                    ready.extend(self.state.lock().locks.unlock(session, &lock));
+                    Ok(Reply::Done)
                 }
-            } else if let Fop::Unlock { lock } = &fop {
-                freed.extend(self.state.lock().locks.unlock(work.session, lock));
-                work.done.push(Ok(Reply::Done));
-            } else {
-                let done = self.fop(work.session, fop, &work.payload, &mut read);
-                work.done.push(done.map_err(|e| e as i32));
-            }
-            if work.done.last().is_some_and(Result::is_err) {
-                break;
+                _ if failed => continue,
+                Fop::Lock { lock, wait } => match self.lock(work, lock, wait) {
+                    Some((same, result)) => {
+                        work = same;
+                        result
+                    }
+                    None => return,
+                },
+                Fop::Hello(hello) => match self.welcome(work, hello) {
+                    Some((same, result)) => {
+                        work = same;
+                        result
+                    }
+                    None => return,
+                },
+                Fop::ReturnLease => {
+                    ready.extend(self.state.lock().return_lease(session));
+                    Ok(Reply::Done)
+                }
+                fop => self.fop(session, fop, &work.payload, &mut read),
+            };
+            if !failed {
+                self.statistics.lock().record(&sample, result.as_ref().ok(), Instant::now());
+                work.done.push(result.map_err(|errno| errno as i32));
             }
         }
         if work.id > 0 {
-            let outbox =
-                self.state.lock().sessions.get(&work.session).map(|client| client.outbox.clone());
             let answer = ToClient::Answer { id: work.id, results: work.done };
-            outbox
-                .into_iter()
-                .for_each(|outbox| outbox.send(&answer, read.as_deref().unwrap_or_default()));
+            self.answer(session, &answer, read.as_deref().unwrap_or_default());
         }
-        freed
     }
 
-    /// Takes a lock; gives the work back unless it has to wait.
-    fn lock(&self, mut work: Work, lock: &Lock, wait: bool) -> Option<Work> {
+    fn answer(&self, session: Session, answer: &ToClient, payload: &[u8]) {
+        let state = self.state.lock();
+        let definition = state.newer_definition(session);
+        let Some(client) = state.sessions.get(&session) else { return };
+        let outbox = client.outbox.clone();
+        drop(state);
+        if let Some((version, json)) = definition {
+            outbox.send(&ToClient::Definition(json), &[]);
+            // Record it only now, so that another thread's answer cannot overtake the definition.
+            if let Some(client) = self.state.lock().sessions.get_mut(&session) {
+                client.version = client.version.max(Some(version));
+            }
+        }
+        outbox.send(answer, payload);
+    }
+
+    /// Takes a lock. Returns `None` if the request was queued to wait.
+    fn lock(&self, mut work: Work, lock: Lock, wait: bool) -> Option<(Work, nix::Result<Reply>)> {
         let mut state = self.state.lock();
         let session = work.session;
-        let granted = state.locks.lock(session, lock, None);
-        work.done.push(if granted || wait { Ok(Reply::Done) } else { Err(libc::EAGAIN) });
-        if granted || !wait {
-            return Some(work);
+        if state.sessions.get(&session).is_none_or(|client| client.refused) {
+            return Some((work, Err(Errno::ENOTCONN)));
         }
-        state.locks.lock(session, lock, Some(work));
+        if lock.domain != Domain::Heal && state.recall_leases(Some(session)) {
+            work.todo.push_front(Fop::Lock { lock, wait });
+            state.blocked.push(work);
+            return None;
+        }
+        if state.locks.lock(session, &lock, None) {
+            return Some((work, Ok(Reply::Done)));
+        }
+        if !wait {
+            return Some((work, Err(Errno::EAGAIN)));
+        }
+        work.done.push(Ok(Reply::Done));
+        state.locks.lock(session, &lock, Some(work));
         None
     }
 
@@ -140,12 +205,45 @@ impl Brick {
         payload: &Bytes,
         read: &mut Option<Vec<u8>>,
     ) -> nix::Result<Reply> {
+        self.state.lock().permit(session, &fop)?;
         let store = &self.store;
         let inode = |inode: Inode| Reply::Inode(Box::new(inode));
         let changed = |iatt: nix::Result<Iatt>| iatt.map(Reply::Changed);
         match fop {
-            Fop::Hello(hello) => self.welcome(session, hello),
-            Fop::Ping | Fop::Lock { .. } | Fop::Unlock { .. } => Ok(Reply::Done),
+            // `run` handles these itself, because they block or unblock requests.
+            Fop::Hello(_) | Fop::Lock { .. } | Fop::Unlock { .. } | Fop::ReturnLease => {
+                Err(Errno::EINVAL)
+            }
+            Fop::Client { names, version } => self.introduce(session, names, version),
+            Fop::Ping => Ok(self.state.lock().grant_lease(session, store.blaming() > 0)),
+            Fop::CheckLease => self.state.lock().check_lease(session),
+            Fop::Fallocate { gfid, offset, length, mode, time } => {
+                changed(store.fallocate(gfid, (offset, length), mode, time))
+            }
+            Fop::ReadFiles { gfids, limit } => {
+                Ok(Reply::Files(gfids.iter().map(|gfid| store.read_small(*gfid, limit)).collect()))
+            }
+            Fop::SetFileLocks { gfid, owner, locks } => {
+                let mut state = self.state.lock();
+                let owner = (state.client_id(session).unwrap_or_default(), owner);
+                state.file_locks.set(gfid, owner, locks).map(|()| Reply::Done)
+            }
+            Fop::TestFileLock { gfid, owner, lock } => {
+                let state = self.state.lock();
+                let owner = (state.client_id(session).unwrap_or_default(), owner);
+                Ok(Reply::Conflict(state.file_locks.conflict(gfid, owner, &lock)))
+            }
+            Fop::Track { gfid, access } => Ok(self.track(session, gfid, access)),
+            Fop::Mark { gfid, marker, promote } => {
+                store.mark(gfid, marker.as_deref(), promote).map(|()| Reply::Done)
+            }
+            Fop::Discard { parent, name, gfid } => {
+                store.discard(parent, &name, gfid).map(|()| Reply::Done)
+            }
+            Fop::Inventory { prefix } => store.inventory(prefix).map(Reply::Gfids),
+            Fop::Admin(query) => {
+                self.report(session, query).map(|report| Reply::Report(report.into()))
+            }
             Fop::Lookup { parent, name, fresh } => store.lookup(parent, &name, fresh).map(inode),
             Fop::Stat { gfid } => store.stat(gfid).map(inode),
             Fop::Readdir { gfid, after, plus } => {
@@ -190,12 +288,13 @@ impl Brick {
             Fop::Close { gfid } => self.close(session, gfid),
             Fop::Xattrop(op) => {
                 let added = store.xattrop(&op).map(|()| Reply::Done);
-                self.blame_changed();
+                if store.blaming() > 0 {
+                    self.state.lock().recall_leases(None);
+                }
                 added
             }
             Fop::Index { dirty } => store.index(dirty).map(|all| {
                 all.iter().for_each(|gfid| store.drop_stale(*gfid));
-                self.blame_changed();
                 Reply::Gfids(all)
             }),
             Fop::Checksum { gfid, offset, block, count } => {
@@ -205,7 +304,8 @@ impl Brick {
         }
     }
 
-    /// The system calls that a fop means, in words, for those who watch; `None`: it does not reach the disk.
+    /// Describes the system calls of a fop for request traces, or returns `None` if it changes
+    /// nothing on disk.
     pub fn in_calls(&self, fop: &Fop, payload: usize) -> Option<String> {
         let root = self.store.path().display();
         let file = |gfid: &Gfid| match self.store.path_of(*gfid) {

@@ -1,73 +1,88 @@
-//! A brick on TCP: one thread a connection, which carries out what that client asks.
+//! Serves a brick over TCP, with one thread per connection.
 //!
-//! Answers are written where they arise; word of what others did goes through one thread, so that a client that does not read
-//! never holds up another. A client that takes nothing for [`STUCK`] loses its connection, and with it its locks.
+//! Answers are written by the thread that produces them. Notifications go through one separate
+//! thread, so that a client that does not read cannot hold up another client's request. A client
+//! that stops reading or sending loses its connection, and with it its locks.
 
 use parking_lot::Mutex;
 use std::io::{self, BufReader};
 use std::net::{Shutdown, TcpListener, TcpStream};
-use std::sync::mpsc::{Sender as Queue, channel};
-use std::sync::{Arc, OnceLock};
-use std::time::Duration;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender as Queue, channel};
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::{Duration, Instant};
 
 use super::{Brick, Outbox};
 use crate::volume::VolumeEvent;
 use crate::volume::client::trace;
 use crate::volume::frame::{self, Sender};
+use crate::volume::rpc::admin::ClientStatus;
 use crate::volume::rpc::{Fop, Request, ToClient};
-use crate::world::wire::{Dial, Envelope, read_frame};
+use crate::world::wire::{Dial, read_frame};
 use crate::world::{Reporter, What};
 
-/// How long a client may take nothing of what it is sent.
-const STUCK: Duration = Duration::from_secs(30);
+/// How long a write to a client may block.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How long a client may be away without its processes losing the removed files that they have open.
+/// The shortest silence after which a client counts as dead, whatever `network.ping-timeout` is.
+const MIN_SILENCE: Duration = Duration::from_secs(10);
+
+/// How long a disconnected client keeps its file locks and unlinked open files.
 const GRACE: Duration = Duration::from_secs(1);
 
-/// Word to a client.
+/// How often recalled leases are checked for expiry.
+const LEASE_CHECK: Duration = Duration::from_millis(100);
+
+/// A notification for a client.
 type Push = (Arc<Connection>, ToClient);
+
+type Hook = Box<dyn Fn(&Brick) + Send + Sync>;
 
 pub struct Server {
     pub brick: Arc<Brick>,
     pushes: Queue<Push>,
-    told: OnceLock<(Reporter, String)>,
+    /// The destination of trace steps, and the volume's name.
+    reporter: OnceLock<(Reporter, String)>,
+    before_request: OnceLock<Hook>,
 }
 
 struct Connection {
     stream: Mutex<TcpStream>,
     sender: Sender,
     pushes: Queue<Push>,
-    this: std::sync::Weak<Connection>,
+    this: Weak<Connection>,
+    address: String,
+    received: AtomicU64,
+    sent: AtomicU64,
 }
 
 impl Server {
     pub fn new(brick: Arc<Brick>) -> io::Result<Arc<Self>> {
-        let (pushes, waiting) = channel::<Push>();
-        let push = move || {
-            waiting.iter().for_each(|(connection, message)| connection.write(&message, &[]))
-        };
-        std::thread::Builder::new().name("push".into()).spawn(push)?;
-        Ok(Arc::new(Self { brick, pushes, told: OnceLock::new() }))
+        let (pushes, queued) = channel::<Push>();
+        let weak = Arc::downgrade(&brick);
+        std::thread::Builder::new().name("push".into()).spawn(move || push(&weak, &queued))?;
+        Ok(Arc::new(Self {
+            brick,
+            pushes,
+            reporter: OnceLock::new(),
+            before_request: OnceLock::new(),
+        }))
     }
 
-    /// Takes connections until the listener fails.
+    /// Accepts connections until the listener fails.
     pub fn listen(self: &Arc<Self>, listener: &TcpListener) -> io::Result<()> {
+        let is_transient = |error: &io::Error| {
+            matches!(error.raw_os_error(), Some(libc::EINTR | libc::ECONNABORTED | libc::EMFILE))
+        };
         loop {
             let stream = match listener.accept() {
                 Ok((stream, _)) => stream,
-                Err(e)
-                    if matches!(
-                        e.raw_os_error(),
-                        Some(libc::EINTR | libc::ECONNABORTED | libc::EMFILE)
-                    ) =>
-                {
-                    continue;
-                }
-                Err(e) => return Err(e),
+                Err(error) if is_transient(&error) => continue,
+                Err(error) => return Err(error),
             };
             let server = self.clone();
             std::thread::Builder::new().name("client".into()).spawn(move || {
-                // A connection ends when its client wants; there is nobody to tell.
+                // Every connection ends with an error, usually the client closing it.
                 let _ = server.serve(stream);
             })?;
         }
@@ -75,20 +90,23 @@ impl Server {
 
     fn serve(&self, stream: TcpStream) -> io::Result<()> {
         stream.set_nodelay(true)?;
-        stream.set_write_timeout(Some(STUCK))?;
+        stream.set_write_timeout(Some(WRITE_TIMEOUT))?;
         let mut reader = BufReader::with_capacity(1 << 16, stream.try_clone()?);
         let dial: Dial = read_frame(&mut reader)?;
-        // Links know both by the names that the client dialled with.
-        let sender = Sender::new(&dial.to, &dial.from);
-        let pushes = self.pushes.clone();
+        let address = stream.peer_addr()?.to_string();
         let connection = Arc::new_cyclic(|this| Connection {
             stream: Mutex::new(stream),
-            sender,
-            pushes,
+            // The switch knows both ends by the names that the client dialled with.
+            sender: Sender::new(&dial.to, &dial.from),
+            pushes: self.pushes.clone(),
             this: this.clone(),
+            address,
+            received: 0.into(),
+            sent: 0.into(),
         });
         let session = self.brick.connect(connection.clone());
-        let outcome = self.converse(session, &mut reader);
+        let outcome = self.read_requests(session, &connection, &mut reader);
+        let _ = reader.get_ref().shutdown(Shutdown::Both);
         if let Some(client) = self.brick.disconnect(session) {
             std::thread::sleep(GRACE);
             self.brick.forget(client);
@@ -96,13 +114,29 @@ impl Server {
         outcome
     }
 
-    fn converse(&self, session: u64, reader: &mut BufReader<TcpStream>) -> io::Result<()> {
+    fn read_requests(
+        &self,
+        session: u64,
+        connection: &Connection,
+        reader: &mut BufReader<TcpStream>,
+    ) -> io::Result<()> {
         loop {
-            let envelope: Envelope = read_frame(reader)?;
-            let (request, payload): (Request, _) = frame::open(&envelope.body)?;
-            self.tell(&envelope.id, &request, payload.len());
-            if request.fops.iter().any(|f| matches!(f, Fop::Fsync { .. })) {
-                // It takes long, and what comes after it need not wait.
+            let (id, body) = frame::receive(reader)?;
+            connection.received.fetch_add(body.len() as u64, Relaxed);
+            let (request, payload): (Request, _) = frame::open(&body)?;
+            if let Some(hook) = self.before_request.get() {
+                hook(&self.brick);
+            }
+            self.trace(&id, &request, payload.len());
+            if matches!(request.fops.last(), Some(Fop::Hello(_) | Fop::Ping)) {
+                // Clients ping every second, so a silent one is dead or cut off.
+                let timeout = self.brick.interval(|settings| settings.ping_timeout);
+                reader
+                    .get_ref()
+                    .set_read_timeout(timeout.map(|timeout| timeout.max(MIN_SILENCE)))?;
+            }
+            if request.fops.iter().any(|fop| matches!(fop, Fop::Fsync { .. } | Fop::Admin(_))) {
+                // These are slow, and later requests need not wait for them.
                 let brick = self.brick.clone();
                 std::thread::Builder::new()
                     .spawn(move || brick.handle(session, request, payload))?;
@@ -112,17 +146,23 @@ impl Server {
         }
     }
 
-    /// Whom to tell what is done for a request that a watched client follows: the reporter, the volume, the brick.
+    /// Sets where the steps of traced requests are reported.
     pub fn report_to(&self, reporter: Reporter, volume: &str) {
-        let _ = self.told.set((reporter, volume.to_owned()));
+        let _ = self.reporter.set((reporter, volume.to_owned()));
     }
 
-    /// For those who watch: a request came in, and what it means for the disk.
-    fn tell(&self, id: &str, request: &Request, payload: usize) {
-        let (Some(number), Some((reporter, volume))) = (trace::request(id), self.told.get()) else {
+    /// Sets a function that runs before each request.
+    pub(super) fn before_each_request(&self, hook: Hook) {
+        let _ = self.before_request.set(hook);
+    }
+
+    /// Reports the arrival and the system calls of a traced request.
+    fn trace(&self, id: &str, request: &Request, payload: usize) {
+        let (Some(number), Some((reporter, volume))) = (trace::request(id), self.reporter.get())
+        else {
             return;
         };
-        let say = |layer: &str, note: &str, (key, value): (&str, String)| {
+        let step = |layer: &str, note: &str, (key, value): (&str, String)| {
             let (volume, layer, note) = (volume.clone(), layer.to_owned(), note.to_owned());
             let args = [(key.to_owned(), value)].into();
             reporter.report(
@@ -131,28 +171,47 @@ impl Server {
             );
         };
         let names: Vec<&str> = request.fops.iter().map(Fop::name).collect();
-        say("server", "way-arrives", ("fops", names.join("+")));
+        step("server", "way-arrives", ("fops", names.join("+")));
         let calls: Vec<String> =
             request.fops.iter().filter_map(|fop| self.brick.in_calls(fop, payload)).collect();
         if !calls.is_empty() {
-            say("posix", "way-disk", ("calls", calls.join("; ")));
+            step("posix", "way-disk", ("calls", calls.join("; ")));
         }
     }
 }
 
-/// The name of a message on the wire.
+/// Sends notifications. While a lease recall is outstanding, also checks whether it has expired.
+fn push(brick: &Weak<Brick>, queued: &Receiver<Push>) {
+    let mut is_recalling = false;
+    loop {
+        let timeout = if is_recalling { LEASE_CHECK } else { Duration::MAX };
+        match queued.recv_timeout(timeout) {
+            Ok((connection, message)) => connection.write(&message, &[]),
+            Err(RecvTimeoutError::Timeout) => {}
+            Err(RecvTimeoutError::Disconnected) => return,
+        }
+        is_recalling = brick.upgrade().is_some_and(|brick| brick.expire_leases(Instant::now()));
+    }
+}
+
+/// Returns a message's name in the network view.
 fn kind(message: &ToClient) -> &'static str {
     match message {
         ToClient::Answer { .. } => "REPLY",
         ToClient::Gone { .. } => "GONE",
         ToClient::MayCache(_) => "MAYCACHE",
+        ToClient::Definition(_) => "FETCHSPEC",
     }
 }
 
 impl Connection {
     fn write(&self, message: &ToClient, payload: &[u8]) {
+        let header = self.sender.header(kind(message), <_>::default(), message, payload.len());
         let mut stream = self.stream.lock();
-        let sent = self.sender.send(&mut *stream, kind(message), <_>::default(), message, payload);
+        let sent = header.and_then(|header| {
+            self.sent.fetch_add((header.len() + payload.len()) as u64, Relaxed);
+            frame::write_parts(&mut *stream, &header, payload)
+        });
         if sent.is_err() {
             let _ = stream.shutdown(Shutdown::Both);
         }
@@ -162,8 +221,19 @@ impl Connection {
 impl Outbox for Connection {
     fn send(&self, message: &ToClient, payload: &[u8]) {
         match (message, self.this.upgrade()) {
-            (ToClient::Answer { .. }, _) | (_, None) => self.write(message, payload),
-            (_, Some(this)) => drop(self.pushes.send((this, message.clone()))),
+            (ToClient::Gone { .. } | ToClient::MayCache(_), Some(this)) => {
+                let _ = self.pushes.send((this, message.clone()));
+            }
+            _ => self.write(message, payload),
+        }
+    }
+
+    fn status(&self) -> ClientStatus {
+        ClientStatus {
+            address: self.address.clone(),
+            process: String::new(),
+            bytes_read: self.received.load(Relaxed),
+            bytes_written: self.sent.load(Relaxed),
         }
     }
 }

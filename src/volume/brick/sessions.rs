@@ -1,222 +1,203 @@
-//! Who is connected, what clients keep open, and what they are told unasked.
+//! Tracks the connected clients and the files that they have open.
 //!
-//! A mount that has the volume for itself may believe what it remembers. As soon as there is another one, or a copy here blames another
-//! copy, everybody asks at each look ([`ToClient::MayCache`]): so all mounts see the same.
-//!
-//! What a client holds to agree with others on a change ends with its connection at once: they wait for it. Removed files that its
-//! processes have open are kept until it has not come back for a while: its connection may only have taken another way.
+//! A client's internal locks are released as soon as its connection ends, because other clients
+//! are waiting for them. Its applications' locks and unlinked open files are kept for a grace
+//! period, because the client may only be reconnecting by another route.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use std::sync::atomic::Ordering::SeqCst;
 
 use nix::errno::Errno;
 
+use super::leases::Lease;
 use super::locks::Session;
-use super::{Brick, Client, Outbox, State};
+use super::{Brick, Client, Outbox, State, Work};
 use crate::volume::gfid::Gfid;
-use crate::volume::rpc::{Hello, Reply, ToClient};
+use crate::volume::rpc::{Access, Fop, Hello, Reply, ToClient};
 
 impl Brick {
-    /// A client connects.
+    /// Starts a session for a new connection.
     pub fn connect(&self, outbox: Arc<dyn Outbox>) -> Session {
         let mut state = self.state.lock();
         state.next += 1;
         let session = state.next;
-        state.sessions.insert(session, Client { outbox, hello: None, may_cache: false });
+        let client = Client {
+            outbox,
+            hello: None,
+            lease: Lease::None,
+            names: vec![],
+            version: None,
+            refused: false,
+            open: HashMap::new(),
+        };
+        state.sessions.insert(session, client);
         session
     }
 
-    /// It says who it is.
-    pub(super) fn welcome(&self, session: Session, hello: Hello) -> nix::Result<Reply> {
-        let ours = std::path::Path::new(&hello.brick);
-        let is_ours = hello.brick.is_empty()
-            || ours == self.store.path()
-            || std::fs::canonicalize(ours).is_ok_and(|p| p == self.store.path());
-        if !is_ours {
-            return Err(Errno::ENOENT);
-        }
+    /// Handles [`Fop::Client`].
+    pub(super) fn introduce(
+        &self,
+        session: Session,
+        names: Vec<String>,
+        version: u64,
+    ) -> nix::Result<Reply> {
         let mut state = self.state.lock();
-        if let Some(client) = state.sessions.get_mut(&session) {
-            client.hello = Some(hello);
-        }
-        state.tell_who_may_cache(self.store.blaming() > 0, Some(session));
-        Ok(Reply::Welcome {
-            may_cache: state.sessions.get(&session).is_some_and(|client| client.may_cache),
-        })
+        let client = state.sessions.get_mut(&session).ok_or(Errno::ENOTCONN)?;
+        (client.names, client.version) = (names, Some(version));
+        Ok(Reply::Done)
     }
 
-    /// A client is gone: what others wait for is free. Gives who it was.
+    /// Handles [`Fop::Hello`]. Returns `None` if the request was queued to wait for a lease.
+    pub(super) fn welcome(
+        &self,
+        mut work: Work,
+        hello: Hello,
+    ) -> Option<(Work, nix::Result<Reply>)> {
+        let expected = std::path::Path::new(&hello.brick);
+        let is_this_brick = hello.brick.is_empty()
+            || expected == self.store.path()
+            || std::fs::canonicalize(expected).is_ok_and(|path| path == self.store.path());
+        if !is_this_brick {
+            return Some((work, Err(Errno::ENOENT)));
+        }
+        let session = work.session;
+        let mut guard = self.state.lock();
+        let state = &mut *guard;
+        let client = state.sessions.get_mut(&session)?;
+        client.hello = Some(hello.clone());
+        client.refused = state.config.as_ref().is_some_and(|config| !config.admits(client));
+        if client.refused {
+            client.hello = None;
+            return Some((work, Err(Errno::EACCES)));
+        }
+        if client.uses_files() && state.recall_leases(Some(session)) {
+            work.todo.push_front(Fop::Hello(hello));
+            state.blocked.push(work);
+            return None;
+        }
+        Some((work, Ok(state.grant_lease(session, self.store.blaming() > 0))))
+    }
+
+    /// Ends a session, releasing its lease and internal locks. Returns the client's id.
     pub fn disconnect(&self, session: Session) -> Option<Gfid> {
         let mut state = self.state.lock();
-        let gone = state.sessions.remove(&session).and_then(|client| client.hello);
-        state.tell_who_may_cache(self.store.blaming() > 0, None);
-        let granted = state.locks.end(session);
+        let id = state.sessions.remove(&session).and_then(|client| client.id());
+        let mut ready = state.locks.end(session);
+        ready.extend(state.blocked.drain(..).filter(|work| work.session != session));
         drop(state);
-        self.work(granted);
-        gone.map(|hello| hello.client)
+        self.run_all(ready);
+        id
     }
 
-    /// A client that went has not come back, or has: if not, it has nothing open any more.
+    /// Releases a client's file locks and unlinked open files, unless it has reconnected.
     pub fn forget(&self, client: Gfid) {
         let mut state = self.state.lock();
         if state.sessions.values().any(|other| other.id() == Some(client)) {
             return;
         }
-        let is_free = |_: &Gfid, who: &mut HashSet<Gfid>| {
-            who.remove(&client);
-            who.is_empty()
+        state.file_locks.release_client(client);
+        let is_unused = |_: &Gfid, users: &mut HashSet<Gfid>| {
+            users.remove(&client);
+            users.is_empty()
         };
-        let free: Vec<Gfid> = state.kept.extract_if(is_free).map(|(gfid, _)| gfid).collect();
+        let unused: Vec<Gfid> = state.kept.extract_if(is_unused).map(|(gfid, _)| gfid).collect();
         drop(state);
-        for gfid in free {
+        for gfid in unused {
             let _ = self.store.close(gfid);
         }
     }
 
-    /// Tells clients when the first inode begins to blame another copy, and when the last one stops.
-    pub(super) fn blame_changed(&self) {
-        // Read under the lock, or of two changes the first would be told last.
-        let mut state = self.state.lock();
-        let now = self.store.blaming() > 0;
-        if self.blaming.swap(now, SeqCst) != now {
-            state.tell_who_may_cache(now, None);
-        }
-    }
-
-    /// Whether another mount may have a file open.
+    /// Returns true if another mount is connected, which may have any file open.
     pub(super) fn has_others(&self, session: Session) -> bool {
-        self.state.lock().others(session).next().is_some()
+        self.state.lock().other_mounts(session).next().is_some()
     }
 
-    /// A file lost its last name. The other mounts hear of it: they may have the file open, and keep it until they say that they do not.
+    /// Notifies the other mounts that a file has lost its last name. The file is kept until each of
+    /// them has closed it. `keep` is the caller's own request, and `kept` is what the store did.
     pub(super) fn removed(&self, session: Session, gone: Option<Gfid>, (keep, kept): (bool, bool)) {
-        let Some(gfid) = gone else { return };
-        self.blame_changed();
+        let Some(gfid) = gone.filter(|_| kept) else { return };
         let mut state = self.state.lock();
-        let own = state.sessions.get(&session).filter(|_| keep).and_then(Client::id);
-        let who: HashSet<Gfid> = state.others(session).filter_map(Client::id).chain(own).collect();
-        state.others(session).for_each(|client| client.outbox.send(&ToClient::Gone { gfid }, &[]));
-        if !who.is_empty() {
-            state.kept.insert(gfid, who);
-        } else if kept {
-            // The other one has left meanwhile.
+        let own = state.client_id(session).filter(|_| keep);
+        let users: HashSet<Gfid> =
+            state.other_mounts(session).filter_map(Client::id).chain(own).collect();
+        state
+            .other_mounts(session)
+            .for_each(|client| client.outbox.send(&ToClient::Gone { gfid }, &[]));
+        if users.is_empty() {
+            // The other mount has disconnected in the meantime.
             drop(state);
             let _ = self.store.close(gfid);
+        } else {
+            state.kept.insert(gfid, users);
         }
     }
 
-    /// A client does not have a removed file open (any more).
+    /// Records that a client does not have an unlinked file open, and deletes the file if no other
+    /// client does.
     pub(super) fn close(&self, session: Session, gfid: Gfid) -> nix::Result<Reply> {
         let mut state = self.state.lock();
-        let client = state.sessions.get(&session).and_then(Client::id).unwrap_or_default();
-        let left = |who: &mut HashSet<Gfid>| {
-            who.remove(&client);
-            !who.is_empty()
+        let client = state.client_id(session).unwrap_or_default();
+        let is_still_used = |users: &mut HashSet<Gfid>| {
+            users.remove(&client);
+            !users.is_empty()
         };
-        if state.kept.get_mut(&gfid).is_some_and(left) {
+        if state.kept.get_mut(&gfid).is_some_and(is_still_used) {
             return Ok(Reply::Done);
         }
         state.kept.remove(&gfid);
         drop(state);
         self.store.close(gfid).map(|()| Reply::Done)
     }
+
+    /// Counts an open or close for `volume status fd` and `volume top`.
+    pub(super) fn track(&self, session: Session, gfid: Gfid, access: Access) -> Reply {
+        let mut state = self.state.lock();
+        if let Some(client) = state.sessions.get_mut(&session) {
+            let before = client.open.remove(&gfid).unwrap_or(0);
+            let after = match access {
+                Access::Open => before + 1,
+                Access::Close => before.saturating_sub(1),
+                Access::OpenDir => before,
+            };
+            client.open.extend((after > 0).then_some((gfid, after)));
+            let mut statistics = self.statistics.lock();
+            statistics.open_files_changed(state.open_count());
+        }
+        Reply::Done
+    }
 }
 
 impl Client {
-    fn id(&self) -> Option<Gfid> {
+    pub(super) fn id(&self) -> Option<Gfid> {
         self.hello.as_ref().map(|hello| hello.client)
     }
 
-    /// Whether it changes files of its own accord, or has them open. (Healers make copies equal.)
-    fn uses_files(&self) -> bool {
-        self.hello
-            .as_ref()
-            .is_some_and(|hello| matches!(hello.process.as_str(), "fuse" | "rebalance"))
+    pub(super) fn process(&self) -> &str {
+        self.hello.as_ref().map_or("", |hello| &hello.process)
+    }
+
+    pub(super) fn is_mount(&self) -> bool {
+        self.process() == "fuse"
+    }
+
+    /// Returns true if the client changes or moves files. A healer only makes replicas equal.
+    pub(super) fn uses_files(&self) -> bool {
+        matches!(self.process(), "fuse" | "rebalance")
     }
 }
 
 impl State {
-    fn others(&self, session: Session) -> impl Iterator<Item = &Client> {
-        let own = self.sessions.get(&session).and_then(Client::id);
-        let is_mount =
-            |client: &&Client| client.hello.as_ref().is_some_and(|hello| hello.process == "fuse");
-        self.sessions.values().filter(is_mount).filter(move |client| client.id() != own)
+    pub(super) fn client_id(&self, session: Session) -> Option<Gfid> {
+        self.sessions.get(&session).and_then(Client::id)
     }
 
-    /// Tells everybody for whom it changed, but for one who hears it otherwise.
-    fn tell_who_may_cache(&mut self, blaming: bool, but: Option<Session>) {
-        let users: HashSet<Gfid> =
-            self.sessions.values().filter(|c| c.uses_files()).filter_map(Client::id).collect();
-        // Who has not said who it is hears it with its welcome.
-        for (session, client) in
-            self.sessions.iter_mut().filter(|(_, client)| client.hello.is_some())
-        {
-            let now = !blaming && users.iter().all(|user| Some(*user) == client.id());
-            if std::mem::replace(&mut client.may_cache, now) != now && Some(*session) != but {
-                client.outbox.send(&ToClient::MayCache(now), &[]);
-            }
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use bytes::Bytes;
-    use parking_lot::Mutex;
-
-    use super::*;
-    use crate::volume::brick::posix::Store;
-    use crate::volume::rpc::{Fop, Request, Xattrop};
-    use crate::volume::xattr::{Kind, Pending};
-
-    #[derive(Default)]
-    struct Heap(Mutex<Vec<ToClient>>);
-
-    impl Outbox for Heap {
-        fn send(&self, message: &ToClient, _: &[u8]) {
-            self.0.lock().push(message.clone());
-        }
+    /// Returns the number of files that are open, counted once per client.
+    pub(super) fn open_count(&self) -> u64 {
+        self.sessions.values().map(|client| client.open.len() as u64).sum()
     }
 
-    impl Heap {
-        /// What a client was told unasked.
-        fn told(&self) -> Vec<ToClient> {
-            let all = std::mem::take(&mut *self.0.lock());
-            all.into_iter().filter(|message| !matches!(message, ToClient::Answer { .. })).collect()
-        }
-    }
-
-    fn mount(brick: &Brick, id: u8) -> (Session, Arc<Heap>) {
-        let heap = Arc::new(Heap::default());
-        let session = brick.connect(heap.clone());
-        let hello = Hello { client: Gfid([id; 16]), process: "fuse".into(), brick: String::new() };
-        say(brick, session, Fop::Hello(hello));
-        (session, heap)
-    }
-
-    fn say(brick: &Brick, session: Session, fop: Fop) {
-        brick.handle(session, Request { id: 1, fops: vec![fop] }, Bytes::new());
-    }
-
-    /// A mount may believe what it remembers as long as it is alone and no copy blames another.
-    #[test]
-    fn who_is_alone_may_cache() {
-        let dir = tempfile::tempdir().unwrap();
-        let brick = Brick::new(Store::open(dir.path(), Gfid([7; 16])).unwrap());
-        let (one, heap) = mount(&brick, 1);
-        let (two, _) = mount(&brick, 2);
-        assert_eq!(heap.told(), [ToClient::MayCache(false)]);
-        brick.disconnect(two);
-        assert_eq!(heap.told(), [ToClient::MayCache(true)]);
-        let blame = |pending| {
-            let add = vec![("user.afr.gv0-client-2".into(), pending)];
-            say(&brick, one, Fop::Xattrop(Xattrop { gfid: Gfid::ROOT, add }));
-        };
-        let missed = Pending::of(Kind::Entry, 1);
-        blame(missed);
-        assert_eq!(heap.told(), [ToClient::MayCache(false)]);
-        blame(missed.negated());
-        assert_eq!(heap.told(), [ToClient::MayCache(true)]);
+    fn other_mounts(&self, session: Session) -> impl Iterator<Item = &Client> {
+        let own = self.client_id(session);
+        self.sessions.values().filter(move |client| client.is_mount() && client.id() != own)
     }
 }

@@ -1,61 +1,93 @@
-//! One brick as a client sees it: a connection that comes back by itself.
+//! A client's connection to one brick, which reconnects automatically.
 //!
-//! A thread connects, reads answers and word from the brick, and when the connection is lost tries again, more
-//! slowly each time: after [`SOON`] at first, every [`RETRY`] in the end; at once, and as eagerly as at first, when it is told to
-//! ([`Connection::kick`]: a brick that is being started may not listen yet). Callers write to the socket themselves.
+//! One thread connects and reads the brick's messages. After a disconnection it retries with a
+//! delay that grows from 100 ms to [`RETRY`]. [`Connection::kick`] retries at once and resets the
+//! delay, because a brick that is being started may not be listening yet. Callers write to the
+//! socket themselves.
 
-use parking_lot::{Condvar, Mutex};
+mod net;
+
+pub use net::{Net, now};
+
+use parking_lot::{Condvar, Mutex, RwLock};
 use std::collections::HashMap;
-use std::io::{self, BufReader};
+use std::io::{self, BufReader, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
-use std::sync::mpsc::Sender as Queue;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::sync::mpsc::{Sender as Queue, channel};
+use std::sync::{Arc, LazyLock, Weak};
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
+use super::lease::{Lease, Ticket};
 use super::trace;
-use super::wire::{Answer, Call, Wire};
+use super::wire::Answer;
 use crate::volume::frame::{self, Sender};
 use crate::volume::gfid::Gfid;
 use crate::volume::rpc::{Fop, Hello, Reply, Request, ToClient};
-use crate::volume::xattr::Time;
-use crate::world::wire::{Dial, Envelope, read_frame, write_frame};
 
-/// Between two tries to reach a brick, in the end.
+use crate::world::wire::{Dial, write_frame};
+
+/// The longest delay between two connection attempts.
 pub const RETRY: Duration = Duration::from_millis(500);
-/// The same at first.
+/// The first delay between two connection attempts.
 const SOON: Duration = Duration::from_millis(100);
-/// How long what is under way may take to end, and a connection to be made anew, when it is to go another way.
+/// The time allowed, when the route changes, for requests to finish and then for reconnecting.
 pub const REROUTE: Duration = Duration::from_secs(2);
-/// How long a connection may take to come about.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// The time allowed for connecting and for the handshake.
+const PATIENCE: Duration = Duration::from_secs(6);
+/// How long a deferred message waits for a request that it can travel with.
+const DEFERRAL: Duration = Duration::from_millis(3);
 
-/// Whom to connect to, and how to present oneself.
+/// Sends connections to a thread that flushes their deferred messages after [`DEFERRAL`].
+static FLUSHER: LazyLock<Queue<Weak<Connection>>> = LazyLock::new(|| {
+    let (queue, queued) = channel::<Weak<Connection>>();
+    let flush = move || {
+        while let Ok(first) = queued.recv() {
+            std::thread::sleep(DEFERRAL);
+            let due: Vec<_> = std::iter::once(first).chain(queued.try_iter()).collect();
+            due.iter().filter_map(Weak::upgrade).for_each(|connection| connection.flush());
+        }
+    };
+    // Without the thread, deferred messages still go out with the next ping.
+    let _ = std::thread::Builder::new().name("flush".into()).spawn(flush);
+    queue
+});
+
+/// What a connection needs from the session that owns it.
+pub(super) trait Owner: Send + Sync {
+    /// Returns the [`Fop::Client`] that starts the handshake.
+    fn introduction(&self, brick: &str) -> Fop;
+
+    /// Applies a definition that the brick sent. No answer is delivered until this returns.
+    fn reconfigure(&self, json: &str, is_handshake: bool);
+}
+
+/// The brick to connect to, and the identity to present.
 #[derive(Debug, Clone)]
 pub struct Target {
-    /// This client, as links know it.
+    /// This client's name on the world's network.
     pub from: String,
     pub to: String,
     pub hello: Hello,
 }
 
-/// What a connection tells its owner, with the brick's number in the owner's counting.
+/// An event that a connection reports to its owner, together with the connection's number.
 #[derive(Debug)]
 pub enum Word {
     Up,
     Down,
-    /// Whether what is remembered may be believed has changed.
+    /// The brick recalled the lease. The owner must call [`Connection::return_lease`].
     MayCache,
-    /// Somebody removed the last name of a file; the brick keeps it for us.
+    /// Another mount removed a file's last link. The brick keeps the file for this client.
     Gone(Gfid),
 }
 
-/// Where to find the brick right now: asked before every try.
+/// Returns the brick's current address. It is called before every connection attempt.
 pub type Locate = Box<dyn Fn() -> io::Result<SocketAddr> + Send>;
 
-/// Gathers the answers to calls that were sent together.
+/// Collects the answers to calls that were sent together.
 pub struct Gather {
     answers: Mutex<Vec<Option<Answer>>>,
     came: Condvar,
@@ -84,6 +116,21 @@ impl Gather {
 struct Link {
     stream: TcpStream,
     epoch: u64,
+    /// Encoded messages that go out before the next one.
+    deferred: Vec<u8>,
+}
+
+impl Link {
+    fn flush(&mut self) -> io::Result<()> {
+        self.stream.write_all(&std::mem::take(&mut self.deferred))
+    }
+
+    fn write(&mut self, header: &[u8], payload: &[u8]) -> io::Result<()> {
+        self.deferred.extend_from_slice(header);
+        let written = frame::write_parts(&mut self.stream, &self.deferred, payload);
+        self.deferred.clear();
+        written
+    }
 }
 
 pub struct Connection {
@@ -91,28 +138,48 @@ pub struct Connection {
     target: Target,
     sender: Sender,
     link: Mutex<Option<Link>>,
-    /// To shut a connection down that somebody is stuck writing to.
+    /// A second descriptor, for shutting the socket down while a writer is blocked on it.
     handle: Mutex<Option<TcpStream>>,
     pending: Mutex<HashMap<u64, (Arc<Gather>, usize)>>,
     next: AtomicU64,
     epochs: AtomicU64,
     epoch: AtomicU64,
     heard: Mutex<Instant>,
-    /// For how many milliseconds a brick may be silent before it is given up.
+    /// The ping timeout in milliseconds.
     patience: AtomicU64,
-    may_cache: AtomicBool,
+    lease: Mutex<Lease>,
+    /// The id of the latest ping, and its request for the lease.
+    ping: Mutex<Option<(u64, Ticket)>>,
+    /// Held for reading while a request that relies on the lease is being sent.
+    lease_users: RwLock<()>,
+    is_flush_scheduled: AtomicBool,
+    /// True if the brick's `auth.*` options refused the last handshake.
+    refused: AtomicBool,
+    owner: Option<Weak<dyn Owner>>,
     words: Queue<(usize, Word)>,
     kicked: (Mutex<bool>, Condvar),
     ended: AtomicBool,
     detail: AtomicBool,
-    /// The connection is being made anew on purpose; rung when there is one again, or none in time.
+    /// True during a deliberate reconnection. `relinked` is signalled when that succeeds or times
+    /// out.
     rerouting: AtomicBool,
     relinked: Condvar,
 }
 
 impl Connection {
-    /// Connects as soon as it can be, and again whenever it is lost. `number` goes with every [`Word`].
+    /// Starts connecting in the background. `number` is sent with every [`Word`].
     pub fn start(
+        number: usize,
+        target: Target,
+        locate: Locate,
+        words: Queue<(usize, Word)>,
+    ) -> io::Result<Arc<Self>> {
+        Self::start_for(None, number, target, locate, words)
+    }
+
+    /// Like [`Connection::start`], for a connection that belongs to a session.
+    pub(super) fn start_for(
+        owner: Option<Weak<dyn Owner>>,
         number: usize,
         target: Target,
         locate: Locate,
@@ -130,7 +197,12 @@ impl Connection {
             epoch: AtomicU64::new(0),
             heard: Mutex::new(Instant::now()),
             patience: AtomicU64::new(42_000),
-            may_cache: AtomicBool::new(false),
+            lease: Mutex::default(),
+            ping: Mutex::default(),
+            lease_users: RwLock::default(),
+            is_flush_scheduled: AtomicBool::new(false),
+            refused: AtomicBool::new(false),
+            owner,
             words,
             kicked: <_>::default(),
             ended: AtomicBool::new(false),
@@ -149,7 +221,7 @@ impl Connection {
         let mut pause = SOON;
         while !self.ended.load(Relaxed) {
             if let Ok(stream) = locate().and_then(|at| TcpStream::connect_timeout(&at, PATIENCE)) {
-                // It ended as connections do; why makes no difference to what comes next.
+                // The cause of the disconnection does not matter: reconnect in any case.
                 if self.converse(stream).is_err() && self.epoch() > 0 {
                     pause = SOON;
                 }
@@ -159,7 +231,7 @@ impl Connection {
         }
     }
 
-    /// Waits for the next try; gives whether it was told to try at once.
+    /// Waits for the next connection attempt. Returns true if `kick` ended the wait.
     fn rest(&self, pause: Duration) -> bool {
         let mut kicked = self.kicked.0.lock();
         self.kicked.1.wait_while_for(&mut kicked, |kicked| !*kicked, pause);
@@ -173,26 +245,28 @@ impl Connection {
 
     pub fn end(&self) {
         self.ended.store(true, Relaxed);
+        self.flush();
         self.drop_link();
         self.kick();
     }
 
-    /// Drops the connection; it comes back by itself.
+    /// Closes the socket. The connection thread then reconnects.
     pub fn drop_link(&self) {
         if let Some(stream) = self.handle.lock().take() {
             let _ = stream.shutdown(Shutdown::Both);
         }
     }
 
-    /// Lets what is under way end, then makes the connection anew, perhaps another way. Whoever comes meanwhile waits and sees
-    /// nothing of it; if it does not come back in time, the brick is down.
+    /// Lets pending requests finish, then reconnects, possibly by another route. New requests wait
+    /// meanwhile. If reconnecting times out, the brick counts as down.
     pub fn reroute(&self) {
-        // Nobody new asks from here on; who was told something can still say that it heard, since others wait for that.
+        // New requests wait from here on. Posted messages still go out, because other clients may
+        // be waiting for them.
         self.rerouting.store(true, Relaxed);
         let old = self.drained(Instant::now() + REROUTE);
         self.drop_link();
         self.kick();
-        // However long it took to end what was under way: the brick is there, and has its time to be reached.
+        // Reconnecting gets its full time, however long the pending requests took.
         let mut link = self.link.lock();
         self.relinked.wait_while_for(&mut link, |link| link.is_none(), REROUTE);
         self.rerouting.store(false, Relaxed);
@@ -202,11 +276,13 @@ impl Connection {
         }
     }
 
-    /// Takes the link away when nothing is under way on it any more, or at this time.
+    /// Removes the link once no request is pending, or at the deadline.
     fn drained(&self, until: Instant) -> Option<Link> {
         loop {
             let mut link = self.link.lock();
             if link.is_none() || self.pending.lock().is_empty() || Instant::now() >= until {
+                let _ = link.as_mut().map(Link::flush);
+                self.lease.lock().abandon();
                 return link.take();
             }
             drop(link);
@@ -214,41 +290,64 @@ impl Connection {
         }
     }
 
-    /// Reads what the brick says until the connection ends.
+    /// Performs the handshake, then reads messages until the connection ends.
     fn converse(&self, stream: TcpStream) -> io::Result<()> {
         stream.set_nodelay(true)?;
-        // Who writes to a brick that is stopped may hold what others wait for.
+        // A thread that is blocked writing to a stopped brick may hold locks that others need.
         stream
             .set_write_timeout(Some(Duration::from_millis(self.patience.load(Relaxed).max(1))))?;
         let mut writer = stream.try_clone()?;
         *self.handle.lock() = Some(stream.try_clone()?);
         let Target { from, to, hello, .. } = &self.target;
         write_frame(&mut writer, &Dial { from: from.clone(), to: to.clone() })?;
-        let request = Request { id: 1, fops: vec![Fop::Hello(hello.clone())] };
-        self.sender.send(&mut writer, "SETVOLUME", <_>::default(), &request, &[])?;
-        // On a link that is cut, and from a brick that is stopped, no answer ever comes.
+        let introduction = self.owner().map(|owner| owner.introduction(to));
+        let fops = introduction.into_iter().chain([Fop::Hello(hello.clone())]).collect();
+        let ticket = self.lease.lock().request(Instant::now());
+        self.sender.send(
+            &mut writer,
+            "SETVOLUME",
+            <_>::default(),
+            &Request { id: 1, fops },
+            &[],
+        )?;
+        // A cut link or a stopped brick never answers.
         stream.set_read_timeout(Some(PATIENCE))?;
         let mut inbox = BufReader::with_capacity(1 << 17, stream);
-        let answer: Envelope = read_frame(&mut inbox)?;
-        let (answer, _): (ToClient, Bytes) = frame::open(&answer.body)?;
-        let ToClient::Answer { results, .. } = answer else {
-            return Err(io::ErrorKind::InvalidData.into());
+        let mut early = Vec::new();
+        let results = loop {
+            match frame::open(&frame::receive(&mut inbox)?.1)?.0 {
+                ToClient::Answer { results, .. } => break results,
+                ToClient::Definition(json) => self.reconfigure(&json, true),
+                notification => early.push(notification),
+            }
         };
-        let Some(Ok(Reply::Welcome { may_cache })) = results.first() else {
+        self.refused.store(results.last() == Some(&Err(libc::EACCES)), Relaxed);
+        let Some(Ok(Reply::Welcome { may_cache })) = results.last() else {
             return Err(io::ErrorKind::PermissionDenied.into());
         };
         inbox.get_ref().set_read_timeout(None)?;
-        self.may_cache.store(*may_cache, Relaxed);
         let epoch = self.epochs.fetch_add(1, Relaxed) + 1;
         *self.heard.lock() = Instant::now();
-        *self.link.lock() = Some(Link { stream: writer, epoch });
+        *self.link.lock() = Some(Link { stream: writer, epoch, deferred: vec![] });
         self.epoch.store(epoch, Relaxed);
+        early.into_iter().for_each(|message| self.heard(message, Bytes::new()));
+        self.lease.lock().answered(ticket, *may_cache, Instant::now());
         self.relinked.notify_all();
         let _ = self.words.send((self.number, Word::Up));
-        loop {
-            let envelope: Envelope = read_frame(&mut inbox)?;
-            let (message, data) = frame::open(&envelope.body)?;
+        while !self.ended.load(Relaxed) {
+            let (message, data) = frame::open(&frame::receive(&mut inbox)?.1)?;
             self.heard(message, data);
+        }
+        Ok(())
+    }
+
+    fn owner(&self) -> Option<Arc<dyn Owner>> {
+        self.owner.as_ref()?.upgrade()
+    }
+
+    fn reconfigure(&self, json: &str, is_handshake: bool) {
+        if let Some(owner) = self.owner() {
+            owner.reconfigure(json, is_handshake);
         }
     }
 
@@ -259,11 +358,17 @@ impl Connection {
                 let waiting = self.pending.lock().remove(&id);
                 if let Some((gather, place)) = waiting {
                     gather.put(place, Answer { results, data });
+                } else if let Some((_, ticket)) = self.ping.lock().take_if(|(ping, _)| *ping == id)
+                {
+                    let granted = results == [Ok(Reply::Welcome { may_cache: true })];
+                    self.lease.lock().answered(ticket, granted, Instant::now());
                 }
                 return;
             }
-            ToClient::MayCache(now) => {
-                self.may_cache.store(now, Relaxed);
+            ToClient::Definition(json) => return self.reconfigure(&json, false),
+            ToClient::MayCache(true) => return,
+            ToClient::MayCache(false) => {
+                self.lease.lock().recalled();
                 Word::MayCache
             }
             ToClient::Gone { gfid } => Word::Gone(gfid),
@@ -271,8 +376,25 @@ impl Connection {
         let _ = self.words.send((self.number, word));
     }
 
+    /// Answers a recall. Call it once for each [`Word::MayCache`], after dropping all caches.
+    pub fn return_lease(self: &Arc<Self>) {
+        let this = self.clone();
+        let give_back = move || {
+            drop(this.lease_users.write());
+            this.post(0, vec![Fop::ReturnLease]);
+            this.lease.lock().returned();
+        };
+        // This can block on a stopped brick. Without a thread, the lease expires instead.
+        let _ = std::thread::Builder::new().name("lease".into()).spawn(give_back);
+    }
+
+    /// Returns true if the brick's `auth.*` options refuse this client.
+    pub(super) fn is_refused(&self) -> bool {
+        self.refused.load(Relaxed)
+    }
+
     fn down(&self) {
-        self.may_cache.store(false, Relaxed);
+        self.lease.lock().abandon();
         let was_up = {
             let mut link = self.link.lock();
             if !self.rerouting.load(Relaxed) {
@@ -289,27 +411,28 @@ impl Connection {
         }
     }
 
-    /// The number of the connection, from 1; 0: down.
+    /// Returns the number of the current connection, counted from 1, or 0 if the brick is down.
     pub fn epoch(&self) -> u64 {
         self.epoch.load(Relaxed)
     }
 
-    /// See [`ToClient::MayCache`].
+    /// Returns true if this client holds the brick's lease.
     pub fn may_cache(&self) -> bool {
-        self.may_cache.load(Relaxed)
+        self.lease.lock().held(Instant::now()).is_some()
     }
 
-    /// How long the brick may be silent before it is given up (`network.ping-timeout`).
+    /// Sets how long the brick may be silent before it counts as down (`network.ping-timeout`).
     pub fn set_patience(&self, patience: Duration) {
         self.patience.store(u64::try_from(patience.as_millis()).unwrap_or(u64::MAX), Relaxed);
     }
 
-    /// Whether messages carry notes for those who watch the link.
+    /// Sets whether messages carry descriptions for the network view.
     pub fn set_detail(&self, on: bool) {
         self.detail.store(on, Relaxed);
     }
 
-    /// Sends fops; the answer goes to its place in `gather`. `epoch`: the connection that is meant; 0: any.
+    /// Sends fops. The answer is stored at index `place` of `gather`. The call fails unless the
+    /// connection's number is `epoch`, or `epoch` is 0.
     pub fn send(
         &self,
         epoch: u64,
@@ -331,15 +454,39 @@ impl Connection {
         gather.put(place, Answer::lost());
     }
 
-    /// Sends fops for whose answer nobody waits, such as a lock that goes back.
+    /// Sends fops without waiting for an answer, for example an unlock.
     pub fn post(&self, epoch: u64, fops: Vec<Fop>) {
-        // Nobody answers a request without a number.
+        // The brick does not answer id 0.
         if self.write(0, epoch, fops, &[], None).is_err() {
             self.drop_link();
         }
     }
 
-    /// For those who watch: this is sent to this brick.
+    /// Like [`Connection::post`], but waits a few milliseconds for a request to travel with.
+    fn post_later(self: &Arc<Self>, epoch: u64, fops: Vec<Fop>) {
+        let kind = fops.first().map_or("NULL", Fop::name);
+        let Ok(message) = self.sender.header(kind, <_>::default(), &Request { id: 0, fops }, 0)
+        else {
+            return;
+        };
+        if let Some(link) = self.link.lock().as_mut().filter(|l| epoch == 0 || l.epoch == epoch) {
+            link.deferred.extend(message);
+        }
+        if !self.is_flush_scheduled.swap(true, Relaxed) {
+            let _ = FLUSHER.send(Arc::downgrade(self));
+        }
+    }
+
+    /// Sends the deferred messages. If a write is blocked, they go out with the next one instead.
+    fn flush(&self) {
+        self.is_flush_scheduled.store(false, Relaxed);
+        let link = self.link.try_lock_for(Duration::from_millis(100));
+        if link.is_some_and(|mut link| link.as_mut().is_some_and(|link| link.flush().is_err())) {
+            self.drop_link();
+        }
+    }
+
+    /// Adds a trace step for sending these fops.
     pub fn tell(&self, fops: &[Fop]) {
         trace::step("client", "way-network", || {
             let names: Vec<&str> = fops.iter().map(Fop::name).collect();
@@ -347,7 +494,7 @@ impl Connection {
         });
     }
 
-    /// `false`: there is no such connection.
+    /// Returns false if the requested connection no longer exists.
     fn write(
         &self,
         id: u64,
@@ -367,10 +514,10 @@ impl Connection {
             self.pending.lock().insert(id, (gather.clone(), place));
         }
         if fops.iter().any(|fop| matches!(fop, Fop::Xattrop(op) if op.accuses())) {
-            // The brick will say so too, but perhaps after its answer.
-            self.may_cache.store(false, Relaxed);
+            // The brick will recall the lease, but the recall may arrive after the answer.
+            self.lease.lock().abandon();
         }
-        // A compound is known by what it is about: its last change, else its first fop.
+        // Name a compound request after its last change, or else after its first fop.
         let kind = fops
             .iter()
             .rev()
@@ -380,11 +527,12 @@ impl Connection {
         let note =
             if self.detail.load(Relaxed) { note(&fops, payload.len()) } else { <_>::default() };
         let request = Request { id, fops };
-        self.sender.send(&mut link.stream, kind, note, &request, payload)?;
+        link.write(&self.sender.header(kind, note, &request, payload.len())?, payload)?;
         Ok(true)
     }
 
-    /// Called about once a second: lets the brick show that it is there, and gives it up if it was silent for too long.
+    /// Pings the brick, which renews the lease, and disconnects if the brick has been silent for
+    /// too long. Call it about once a second.
     pub fn ping(&self) {
         if self.epoch() == 0 {
             return;
@@ -392,17 +540,21 @@ impl Connection {
         let silent = self.heard.lock().elapsed();
         if silent > Duration::from_millis(self.patience.load(Relaxed)) {
             self.drop_link();
-        } else if silent >= Duration::from_millis(900)
-            && let Some(mut link) = self.link.try_lock()
+        } else if let Some(mut link) = self.link.try_lock_for(Duration::from_millis(20))
             && let Some(link) = link.as_mut()
         {
-            let request = Request { id: 1, fops: vec![Fop::Ping] };
-            let _ = self.sender.send(&mut link.stream, "PING", <_>::default(), &request, &[]);
+            let request = Request { id: self.next.fetch_add(1, Relaxed), fops: vec![Fop::Ping] };
+            let ticket = self.lease.lock().request(Instant::now());
+            *self.ping.lock() = Some((request.id, ticket));
+            let header = self.sender.header("PING", <_>::default(), &request, 0);
+            if header.and_then(|header| link.write(&header, &[])).is_err() {
+                self.drop_link();
+            }
         }
     }
 }
 
-/// An id and a few words for those who watch the link.
+/// Returns a message id and a description for the network view.
 fn note(fops: &[Fop], payload: usize) -> (String, String) {
     let names: Vec<&str> = fops.iter().map(Fop::name).collect();
     let bytes = if payload > 0 { format!(" {payload} bytes") } else { String::new() };
@@ -410,45 +562,4 @@ fn note(fops: &[Fop], payload: usize) -> (String, String) {
         trace::id().unwrap_or_else(|| format!("call#{}", Gfid::random())),
         format!("{}{bytes}", names.join("+")),
     )
-}
-
-/// The connections to a set's bricks, in their order.
-pub struct Net(pub Vec<Arc<Connection>>);
-
-impl Wire for Net {
-    fn epochs(&self) -> Vec<u64> {
-        self.0.iter().map(|k| k.epoch()).collect()
-    }
-
-    fn exchange(&self, calls: Vec<Call>, payload: &Bytes) -> Vec<Answer> {
-        let gather = Gather::new(calls.len());
-        if calls.is_empty() {
-            return vec![];
-        }
-        for (place, call) in calls.into_iter().enumerate() {
-            let kid = &*self.0[call.kid];
-            kid.tell(&call.fops);
-            kid.send(call.epoch, call.fops, payload, (&gather, place));
-        }
-        gather.wait()
-    }
-
-    fn post(&self, calls: Vec<Call>) {
-        for call in calls {
-            self.0[call.kid].post(call.epoch, call.fops);
-        }
-    }
-
-    fn may_cache(&self) -> bool {
-        self.0.iter().all(|k| k.may_cache())
-    }
-
-    fn now(&self) -> Time {
-        now()
-    }
-}
-
-pub fn now() -> Time {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    Time { sec: i64::try_from(since.as_secs()).unwrap_or_default(), nsec: since.subsec_nanos() }
 }

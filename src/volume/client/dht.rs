@@ -1,11 +1,18 @@
-//! The volume as one tree: which set has a name, and what to do when that is not where its hash says.
+//! DHT (distributed hash table): presents all replica sets as one directory tree.
 //!
-//! Directories are on every set; a file is on one. A name's hash and its directory's layout say on which (the **hashed** set). If the file
-//! is elsewhere (it was renamed, or the ranges were dealt out anew), a **link-to file** lies on the hashed set: empty, mode
-//! `---------T`, with the name of the set that has the data. With one set only, all of this falls away.
+//! A directory exists on every set, and a file on one. The hash of a name and the layout of its
+//! directory select the **hashed** set. A file can be on another set, for example after a rename or
+//! a layout change. The hashed set then has a **link-to file** under that name: an empty file with
+//! mode `---------T` that names the set with the data. Link-to files are only hints.
+//!
+//! Locks are always taken in this order: layout locks, inode locks by set, then entry locks.
 
+mod directories;
 mod entries;
 mod layouts;
+mod lookup;
+mod migration;
+mod space;
 
 pub use layouts::LINKTO_MODE;
 
@@ -16,67 +23,60 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::afr::Set;
-use super::trace;
+use super::{heal, trace};
 use crate::volume::definition::Volume;
 use crate::volume::gfid::Gfid;
 use crate::volume::layout::Layout;
-use crate::volume::rpc::{Change, Fop, Iatt, Inode, Reply, Room};
+use crate::volume::rpc::{Change, Fop, Iatt, Inode, Reply};
 
+/// The replica sets of one version of a volume.
 pub struct Graph {
-    /// The volume that it was made from.
     pub volume: Volume,
     /// The sets, in the volume's order.
     pub sets: Vec<Arc<Set>>,
 }
 
 impl Graph {
-    /// The name of a set, as link-to files tell it.
+    /// Returns a set's name, as stored in link-to files.
     pub fn name(&self, set: usize) -> String {
         self.volume.subvolume_name(set)
     }
-}
 
-/// A directory is on every set, and each notes only the changes of its own names: what one set tells of it is completed by
-/// what the others do. Its times are the youngest. Mode and owner are those of the
-/// last change. Also tells whether one of them lacks it, or has another mode or owner.
-fn merged(graph: &Graph, place: usize, mut found: Inode) -> (Inode, bool, bool) {
-    let others = graph.sets.iter().enumerate().filter(|(i, _)| *i != place);
-    let others: Vec<_> = others.map(|(_, set)| set.stat(found.gfid)).collect();
-    let lacking = others.iter().any(|other| matches!(other, Err(libc::ENOENT)));
-    let rights = |iatt: &Iatt| (iatt.mode, iatt.uid, iatt.gid);
-    let mut uneven = false;
-    for other in others.into_iter().flatten() {
-        let (own, more) = (&mut found.iatt, other.iatt);
-        uneven |= rights(own) != rights(&more);
-        if more.ctime > own.ctime {
-            (own.mode, own.uid, own.gid) = rights(&more);
-        }
-        own.mtime = own.mtime.max(more.mtime);
-        own.ctime = own.ctime.max(more.ctime);
-        own.atime = own.atime.max(more.atime);
-        own.nlink = own.nlink.max(more.nlink);
+    /// Returns a number that identifies the lease on all bricks, or `None` without one.
+    fn lease(&self) -> Option<u64> {
+        self.sets.iter().map(|set| set.wire.lease()).sum()
     }
-    (found, lacking, uneven)
+
+    /// Returns how often a search must visit all sets before it may report that nothing was found.
+    /// One visit can miss a file that moves from a later set to an earlier one meanwhile.
+    fn sweeps(&self) -> usize {
+        if self.sets.len() == 1 || self.lease().is_some() { 1 } else { 2 }
+    }
 }
 
+/// The file operations of a volume.
 pub struct Files {
     graph: RwLock<Arc<Graph>>,
     known: Mutex<Known>,
 }
 
-/// What was seen where.
+/// What the client remembers about one graph under one lease, or under none.
 #[derive(Default)]
 struct Known {
-    /// Which set has a file.
+    /// The graph's address and the lease.
+    valid_for: (usize, Option<u64>),
+    /// The set on which each file was last seen.
     places: HashMap<Gfid, usize>,
-    /// Who holds which names of a directory.
+    /// The layouts of directories. They are kept only under a lease.
     layouts: HashMap<Gfid, Arc<Layout>>,
-    /// A directory's path from the root.
-    paths: HashMap<Gfid, Vec<u8>>,
+    space: Option<space::Survey>,
 }
 
-/// How much is remembered.
-const MOST: usize = 200_000;
+/// The most places, and the most layouts, that are remembered.
+const MAX_KNOWN: usize = 200_000;
+
+/// How often an operation is tried when its file keeps moving or the volume keeps changing.
+const ATTEMPTS: usize = 8;
 
 impl Files {
     pub fn new(graph: Graph) -> Self {
@@ -87,21 +87,51 @@ impl Files {
         self.graph.read().clone()
     }
 
-    /// The volume changed.
+    /// Switches to a new version of the volume.
     pub fn switch(&self, graph: Graph) {
-        *self.graph.write() = Arc::new(graph);
+        let graph = Arc::new(graph);
+        let old = std::mem::replace(&mut *self.graph.write(), graph.clone());
+        let is_kept = |set: &&Arc<Set>| graph.sets.iter().any(|other| Arc::ptr_eq(set, other));
+        old.sets.iter().filter(|set| !is_kept(set)).for_each(|set| set.retire());
         self.forget_all();
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn is_current(&self, graph: &Graph) -> bool {
+        std::ptr::eq(graph, &**self.graph.read())
+    }
+
+    /// Runs an operation. Repeats it after ESTALE, which means that nothing was changed, and after
+    /// ENOENT if the volume has changed meanwhile.
+    fn retrying<T>(&self, act: impl Fn(&Graph) -> Result<T, i32>) -> Result<T, i32> {
+        for _ in 1..ATTEMPTS {
+            let graph = self.graph();
+            match act(&graph) {
+                Err(libc::ESTALE) => self.known(&graph).layouts.clear(),
+                Err(libc::ENOENT) if !self.is_current(&graph) => {}
+                outcome => return outcome,
+            }
+        }
+        act(&self.graph())
+    }
+
+    /// Runs a read-only operation, and repeats it if the volume changes meanwhile.
+    fn reading<T>(&self, act: impl Fn(&Graph) -> Result<T, i32>) -> Result<T, i32> {
+        self.retrying(|graph| {
+            let outcome = act(graph);
+            if self.is_current(graph) { outcome } else { Err(libc::ESTALE) }
+        })
+    }
+
+    fn known(&self, graph: &Graph) -> MutexGuard<'_, Known> {
         let mut known = self.known.lock();
-        if known.places.len() > MOST || known.layouts.len() > MOST || !self.may_cache() {
-            *known = Known { places: std::mem::take(&mut known.places), ..Known::default() };
+        let valid_for = (std::ptr::from_ref(graph).addr(), graph.lease());
+        if known.valid_for != valid_for || known.places.len().max(known.layouts.len()) > MAX_KNOWN {
+            *known = Known { valid_for, ..Known::default() };
         }
         known
     }
 
-    /// Whether what is remembered may be believed ([`ToClient::MayCache`](crate::volume::rpc::ToClient::MayCache)).
+    /// Returns true if this client holds the lease of every brick, so that caches are valid.
     pub fn may_cache(&self) -> bool {
         self.graph().sets.iter().all(|set| set.wire.may_cache())
     }
@@ -110,74 +140,88 @@ impl Files {
         *self.known.lock() = Known::default();
     }
 
-    /// An inode is gone, or elsewhere.
+    /// Forgets the place and the layout of an inode that was deleted or moved.
     pub fn forget(&self, gfid: Gfid) {
-        let mut known = self.known();
+        let mut known = self.known.lock();
         known.places.remove(&gfid);
         known.layouts.remove(&gfid);
-        known.paths.remove(&gfid);
+    }
+
+    fn remember(&self, graph: &Graph, place: usize, inode: &Inode) {
+        if graph.sets.len() > 1 && !inode.iatt.is_dir() {
+            self.known(graph).places.insert(inode.gfid, place);
+        }
     }
 
     pub fn stat(&self, gfid: Gfid) -> Result<Inode, i32> {
-        let graph = self.graph();
-        if let [set] = &graph.sets[..] {
-            return set.stat(gfid);
-        }
-        let place = self.known().places.get(&gfid).copied();
-        if let Some(found) =
-            place.and_then(|i| graph.sets[i].stat(gfid).ok()).filter(|f| f.linkto.is_none())
-        {
-            return Ok(found);
-        }
-        let (place, found) = self.search(&graph, gfid)?;
-        if found.iatt.is_dir() {
-            return Ok(merged(&graph, place, found).0);
-        }
-        self.known().places.insert(gfid, place);
-        Ok(found)
+        self.reading(|graph| {
+            let (place, found) = self.locate(graph, gfid)?;
+            Ok(if found.iatt.is_dir() {
+                directories::merged(graph, place, found).inode
+            } else {
+                found
+            })
+        })
     }
 
-    /// Asks one set after the other for an inode that is no link-to file.
-    fn search(&self, graph: &Graph, gfid: Gfid) -> Result<(usize, Inode), i32> {
-        let mut errno = libc::ENOENT;
-        for (i, set) in graph.sets.iter().enumerate() {
-            match set.stat(gfid) {
-                Ok(found) if found.linkto.is_none() => return Ok((i, found)),
+    /// Finds the set that holds an inode, starting with the set where it was last seen. An
+    /// interrupted migration of the inode is finished or undone first.
+    pub(super) fn locate(&self, graph: &Graph, gfid: Gfid) -> Result<(usize, Inode), i32> {
+        let (count, mut errno) = (graph.sets.len(), libc::ENOENT);
+        let first = self.known(graph).places.get(&gfid).copied().unwrap_or(0);
+        for place in (0..count * graph.sweeps()).map(|n| (first + n) % count) {
+            match graph.sets[place].stat(gfid) {
+                Ok(found) if found.is_usable() => {
+                    self.remember(graph, place, &found);
+                    return Ok((place, found));
+                }
+                Ok(found) if found.migration.is_some() => {
+                    migration::settle(graph, gfid)?;
+                    return Err(libc::ESTALE);
+                }
                 Ok(_) | Err(libc::ENOENT) => {}
-                Err(e) => errno = e,
+                Err(other) => errno = other,
             }
         }
         Err(errno)
     }
 
+    /// Returns the set that holds an inode.
     pub fn set_of(&self, gfid: Gfid) -> Result<Arc<Set>, i32> {
-        let graph = self.graph();
-        let place = if graph.sets.len() == 1 { 0 } else { self.place_of(&graph, gfid)? };
-        graph.sets.get(place).cloned().ok_or(libc::EIO)
+        self.reading(|graph| Ok(graph.sets[self.place_of(graph, gfid)?].clone()))
     }
 
-    /// Where in the graph the set is that has a file. It may have been forgotten since it was last seen.
+    /// Returns the index of the set where an inode was last seen, or searches for it.
     fn place_of(&self, graph: &Graph, gfid: Gfid) -> Result<usize, i32> {
-        let place = self.known().places.get(&gfid).copied();
-        if let Some(place) = place {
-            return Ok(place);
+        if graph.sets.len() == 1 {
+            return Ok(0);
         }
-        let (place, found) = self.search(graph, gfid)?;
-        if !found.iatt.is_dir() {
-            self.known().places.insert(gfid, place);
+        if let Some(place) = self.known(graph).places.get(&gfid) {
+            return Ok(*place);
         }
-        Ok(place)
+        match self.locate(graph, gfid) {
+            // The metadata is in split-brain, but the user must still be able to resolve that.
+            Err(libc::EIO) => {
+                let holds =
+                    |set: &Arc<Set>| set.any_copy(gfid).is_some_and(|copy| copy.is_usable());
+                graph.sets.iter().position(holds).ok_or(libc::EIO)
+            }
+            found => found.map(|(place, _)| place),
+        }
     }
 
-    /// Does something to a file where it is; looks for it anew if it is there no longer.
+    /// Runs an operation on the set that holds an inode, and follows the inode if it has moved.
     fn on_file<T>(&self, gfid: Gfid, act: impl Fn(&Set) -> Result<T, i32>) -> Result<T, i32> {
-        match act(&*self.set_of(gfid)?) {
-            Err(libc::ENOENT | libc::ESTALE) if self.graph().sets.len() > 1 => {
-                self.known().places.remove(&gfid);
-                act(&*self.set_of(gfid)?)
+        self.retrying(|graph| {
+            let set = &graph.sets[self.place_of(graph, gfid)?];
+            match act(set) {
+                Err(libc::ENOENT | libc::ESTALE) => act(&graph.sets[self.locate(graph, gfid)?.0]),
+                Err(libc::EIO) if set.tuning.favorite_child.is_some() => {
+                    heal::inode(set, gfid, None).map_or(Err(libc::EIO), |_| act(set))
+                }
+                outcome => outcome,
             }
-            other => other,
-        }
+        })
     }
 
     fn name_of(&self, set: &Set) -> String {
@@ -187,7 +231,7 @@ impl Files {
     }
 
     pub fn read(&self, gfid: Gfid, offset: u64, size: u32) -> Result<Bytes, i32> {
-        self.on_file(gfid, |set| set.read(gfid, offset, size))
+        self.reading(|_| self.on_file(gfid, |set| set.read(gfid, offset, size)))
     }
 
     pub fn write(&self, gfid: Gfid, offset: u64, data: &Bytes) -> Result<Iatt, i32> {
@@ -198,7 +242,7 @@ impl Files {
         })
     }
 
-    /// Writes bytes at the end of a file, wherever that is now; gives where.
+    /// Appends to a file. Returns the offset of the data and the new attributes.
     pub fn append(&self, gfid: Gfid, data: &Bytes) -> Result<(u64, Iatt), i32> {
         self.on_file(gfid, |set| set.append(gfid, data))
     }
@@ -210,50 +254,51 @@ impl Files {
         })
     }
 
-    /// What was written is safe.
+    /// Performs fallocate(2).
+    pub(super) fn fallocate(
+        &self,
+        gfid: Gfid,
+        offset: u64,
+        length: u64,
+        mode: i32,
+    ) -> Result<Iatt, i32> {
+        self.on_file(gfid, |set| {
+            let fop = Fop::Fallocate { gfid, offset, length, mode, time: set.wire.now() };
+            set.change_data(gfid, &fop, &Bytes::new())
+        })
+    }
+
+    /// Flushes a file to disk.
     pub fn sync(&self, gfid: Gfid, data: bool) -> Result<(), i32> {
         self.on_file(gfid, |set| set.sync(gfid, data))
     }
 
-    /// Sets mode, owner, times; of a directory on every set.
+    /// Sets the mode, owner or timestamps. For a directory, it does so on every set.
     pub fn setattr(&self, gfid: Gfid, is_dir: bool, change: &Change) -> Result<Iatt, i32> {
         let fop = Fop::Setattr { gfid, change: change.clone() };
         self.metadata(gfid, is_dir, &fop)?.iatt().ok_or(libc::EIO)
     }
 
-    /// Sets or removes an attribute.
+    /// Runs a metadata change. For a directory, it succeeds if it does on any set.
     pub fn metadata(&self, gfid: Gfid, is_dir: bool, fop: &Fop) -> Result<Reply, i32> {
         if !is_dir {
             return self.on_file(gfid, |set| set.change_metadata(gfid, fop));
         }
-        let mut outcome = Err(libc::ENOENT);
-        for set in &self.graph().sets {
-            let one = set.change_metadata(gfid, fop);
-            outcome = if outcome.is_ok() { outcome } else { one };
-        }
-        outcome
+        self.retrying(|graph| {
+            let outcomes = graph.sets.iter().map(|set| set.change_metadata(gfid, fop));
+            outcomes.fold(Err(libc::ENOENT), Result::or)
+        })
     }
 
-    /// Whatever one good copy can tell of an inode.
+    /// Runs a read-only metadata fop on one good replica.
     pub fn tell(&self, gfid: Gfid, fop: &Fop) -> Result<Reply, i32> {
-        self.on_file(gfid, |set| set.tell(gfid, fop))
+        self.reading(|_| self.on_file(gfid, |set| set.tell(gfid, fop)))
     }
 
-    /// Room in the whole volume; what several sets share counts once.
-    pub fn room(&self) -> Result<Room, i32> {
-        let rooms = self.graph().sets.iter().filter_map(|set| set.room().ok()).collect::<Vec<_>>();
-        let mut total = *rooms.first().ok_or(libc::ENOTCONN)?;
-        for (n, room) in rooms.iter().enumerate().skip(1) {
-            if rooms[..n].iter().any(|earlier| earlier.fsid == room.fsid) {
-                continue;
-            }
-            let scale = |blocks: u64| blocks * room.block / total.block.max(1);
-            total.blocks += scale(room.blocks);
-            total.free += scale(room.free);
-            total.available += scale(room.available);
-            total.files += room.files;
-            total.files_free += room.files_free;
+    /// Reports that this client has closed an unlinked file.
+    pub fn close(&self, gfid: Gfid) {
+        for set in &self.graph().sets {
+            set.wire.ask(set.wire.up(), &[Fop::Close { gfid }]);
         }
-        Ok(total)
     }
 }

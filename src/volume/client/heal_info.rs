@@ -1,56 +1,60 @@
-//! What waits to be healed, and how a person resolves a split-brain: `volume heal V info`, `… split-brain …`.
+//! Implements `gluster volume heal V info` and `gluster volume heal V split-brain`.
 //!
-//! A client of its own asks the bricks; managers and self-heal daemons need not run.
+//! Both connect to the bricks as a client, so they do not need a self-heal daemon.
 
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use nix::errno::Errno;
 
 use super::afr::Set;
-use super::heal;
+use super::heal::{self, retry_while_busy};
 use super::processes;
 use super::session::{Session, path_of};
 use super::volfile_server::Source;
-use crate::volume::definition::Volume;
+use crate::volume::definition::{Brick, Volume};
 use crate::volume::gfid::Gfid;
 use crate::volume::heal::{Choice, chosen};
 use crate::volume::replicate::{Blames, Kids};
 use crate::volume::rpc::{Domain, Fop, Lock, Reply};
 use crate::volume::xattr::Kind;
 
-/// How long bricks may take to be reached.
+/// The time allowed for connecting to the bricks.
 const PATIENCE: Duration = Duration::from_millis(1500);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BrickInfo {
     /// `server1:/data/brick1/gv0`.
     pub name: String,
-    /// What waits; `None`: the brick is not connected.
+    /// The inodes that need healing, or `None` if the brick is not connected.
     pub entries: Option<Vec<Waiting>>,
 }
 
-/// One inode that waits to be healed.
+/// An inode that needs healing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Waiting {
     pub gfid: Gfid,
-    /// Its path from the volume's root, if one is known.
+    /// The path from the volume's root, if one is known.
     pub path: Option<String>,
-    /// Whether copies accuse each other.
+    /// Whether the replicas blame each other.
     pub split_brain: bool,
+    /// Whether a healer is working on it.
     pub healing: bool,
+    /// The blamed bricks, such as `server1:/b`, each with the kind of change that it missed.
+    pub accused: Vec<(String, Kind)>,
 }
 
 impl Waiting {
-    /// `/d/f`, or `<gfid:…>`.
+    /// Returns the path, or `<gfid:…>` if none is known.
     pub fn name(&self) -> String {
         self.path.clone().unwrap_or_else(|| format!("<gfid:{}>", self.gfid))
     }
 }
 
-fn connect(volume: &Volume, source: &Source, machine: &str) -> io::Result<Arc<Session>> {
+/// Connects to a volume's bricks for a short task.
+pub(super) fn connect(volume: &Volume, source: &Source, machine: &str) -> io::Result<Arc<Session>> {
     let session = processes::start(
         volume.clone(),
         source,
@@ -62,13 +66,14 @@ fn connect(volume: &Volume, source: &Source, machine: &str) -> io::Result<Arc<Se
     Ok(session)
 }
 
-/// What waits to be healed, brick by brick in the volume's order.
+/// Returns the inodes that need healing, for each brick in the volume's order.
 pub fn heal_info(volume: &Volume, source: &Source, machine: &str) -> io::Result<Vec<BrickInfo>> {
     let session = connect(volume, source, machine)?;
     let graph = session.files.graph();
     let replica = volume.replica.max(1);
-    let one = |(n, brick): (usize, &crate::volume::definition::Brick)| {
-        let entries = graph.sets.get(n / replica).and_then(|set| waiting(set, n % replica));
+    let one = |(n, brick): (usize, &Brick)| {
+        let bricks = volume.sets().nth(n / replica).unwrap_or_default();
+        let entries = graph.sets.get(n / replica).and_then(|set| waiting(set, bricks, n % replica));
         BrickInfo { name: brick.name(), entries }
     };
     let all = volume.bricks.iter().enumerate().map(one).collect();
@@ -76,7 +81,7 @@ pub fn heal_info(volume: &Volume, source: &Source, machine: &str) -> io::Result<
     Ok(all)
 }
 
-/// The inodes in a brick's indices.
+/// Returns the inodes in a brick's indices.
 pub(super) fn indexed(set: &Set, kid: usize) -> Option<BTreeSet<Gfid>> {
     let mut all = BTreeSet::new();
     for dirty in [false, true] {
@@ -88,30 +93,34 @@ pub(super) fn indexed(set: &Set, kid: usize) -> Option<BTreeSet<Gfid>> {
     Some(all)
 }
 
-fn waiting(set: &Set, kid: usize) -> Option<Vec<Waiting>> {
+fn waiting(set: &Set, bricks: &[Brick], kid: usize) -> Option<Vec<Waiting>> {
     let gfids = indexed(set, kid)?;
-    Some(gfids.into_iter().filter_map(|gfid| inspect(set, kid, gfid)).collect())
+    Some(gfids.into_iter().filter_map(|gfid| inspect(set, bricks, kid, gfid)).collect())
 }
 
-/// What is the matter with an inode; `None`: nothing (any more).
-fn inspect(set: &Set, kid: usize, gfid: Gfid) -> Option<Waiting> {
+/// Examines an indexed inode. Returns `None` if it does not need healing.
+fn inspect(set: &Set, bricks: &[Brick], kid: usize, gfid: Gfid) -> Option<Waiting> {
     let copies = set.ask_inode(set.wire.up(), &Fop::Stat { gfid });
     copies.get(kid)?.as_ref().ok()?;
     let blames = Blames::new(&set.shape, copies.iter().map(|c| c.as_ref().ok()));
     let kinds = [Kind::Data, Kind::Metadata, Kind::Entry];
     let is_accused = kinds.iter().any(|kind| !blames.accused(*kind).is_empty());
     let is_free = |domain| is_free(set, kid, Lock { domain, gfid, name: None });
-    // What is only begun, by a client that holds the lock, is under way and not to be healed.
+    // An inode that is only dirty and is locked by a client is being written, and needs no heal.
     if blames.is_clean() || (!is_accused && !is_free(Domain::Inode)) {
         return None;
     }
     let path = path_of(set, gfid);
     let split_brain = kinds.iter().any(|k| blames.is_split(*k));
     let healing = !split_brain && !is_free(Domain::Heal);
-    Some(Waiting { gfid, path, split_brain, healing })
+    let blamed = |kind: Kind| {
+        blames.accused(kind).iter().filter_map(move |i| Some((bricks.get(i)?.name(), kind)))
+    };
+    let accused = kinds.into_iter().flat_map(blamed).collect();
+    Some(Waiting { gfid, path, split_brain, healing, accused })
 }
 
-/// Whether nobody holds a lock on a brick.
+/// Returns true if no client holds this lock on the brick.
 fn is_free(set: &Set, kid: usize, lock: Lock) -> bool {
     let fops = [Fop::Lock { lock: lock.clone(), wait: false }, Fop::Unlock { lock }];
     set.wire.ask(Kids::one(kid), &fops)[0].1.outcome().is_ok()
@@ -121,11 +130,11 @@ fn is_free(set: &Set, kid: usize, lock: Lock) -> bool {
 pub enum Resolution {
     Bigger,
     Newest,
-    /// What this brick has: `server1:/b`.
+    /// The replica on this brick, such as `server1:/b`.
     Brick(String),
 }
 
-/// Resolves the split-brain of one file as a person chose; gives what there is to say, or why not, in GlusterFS's words.
+/// Resolves one file's split-brain. Returns the success or failure message in GlusterFS's wording.
 pub fn resolve(
     volume: &Volume,
     source: &Source,
@@ -157,7 +166,7 @@ fn resolve_in(
         let (set, dir) = walk(session, parent).map_err(lookup)?;
         let name = bytes::Bytes::copy_from_slice(name.as_bytes());
         let choice = choice(volume, &set, how)?;
-        match patiently(|| heal::settle_name(&set, dir, &name, choice)) {
+        match retry_while_busy(|| heal::settle_name(&set, dir, &name, choice)) {
             Ok(None) => {}
             Ok(Some(())) => return Ok(format!("GFID split-brain resolved for file {path}")),
             Err(libc::EIO) => return Err(undecided()),
@@ -171,28 +180,13 @@ fn resolve_in(
     if !blames.is_split(Kind::Data) && !blames.is_split(Kind::Metadata) {
         return Err(format!("Healing {path} failed: File not in split-brain."));
     }
-    // The first kind that is healed makes the times equal.
-    let source =
-        chosen(&copies, blames.present(), choice).map(Choice::Source).ok_or_else(undecided)?;
-    let healed = patiently(|| heal::inode(&set, gfid, Some(source))).map_err(failed)?;
+    // Choose the source now, because healing the first kind makes the timestamps equal.
+    let source = chosen(&copies, blames.present() - set.shape.arbiters, choice)
+        .map(Choice::Source)
+        .ok_or_else(undecided)?;
+    let healed = retry_while_busy(|| heal::inode(&set, gfid, Some(source))).map_err(failed)?;
     healed.tell(session, &set, gfid);
     Ok(format!("Healed {path}."))
-}
-
-/// How long a heal that a person asked for waits for one that is under way.
-const WAIT: Duration = Duration::from_secs(10);
-
-/// Tries again as long as somebody else is healing the same.
-fn patiently<T>(heal: impl Fn() -> Result<T, i32>) -> Result<T, i32> {
-    let deadline = Instant::now() + WAIT;
-    loop {
-        match heal() {
-            Err(libc::EAGAIN) if Instant::now() < deadline => {
-                std::thread::sleep(Duration::from_millis(20))
-            }
-            healed => return healed,
-        }
-    }
 }
 
 fn choice(volume: &Volume, set: &Set, how: &Resolution) -> Result<Choice, String> {
@@ -211,7 +205,8 @@ fn choice(volume: &Volume, set: &Set, how: &Resolution) -> Result<Choice, String
     })
 }
 
-/// The file at a path, and its set. Names are looked for on any copy, since in split-brain no copy may be believed.
+/// Returns the replica set and gfid of the file at `path`. Any replica may resolve a name, because
+/// no replica is trusted in a split-brain.
 fn walk(session: &Session, path: &str) -> Result<(Arc<Set>, Gfid), i32> {
     let graph = session.files.graph();
     let mut at = (graph.sets.first().cloned().ok_or(libc::ENOTCONN)?, Gfid::ROOT);

@@ -1,20 +1,30 @@
-//! # The client: where a volume is put together
+//! # The client, which combines the bricks into a volume
 //!
-//! All of GlusterFS's cleverness is on the client's side: it knows the volume, hashes names, writes to every copy, chooses the
-//! one to read. Layer by layer, from the kernel down: [`mount`] (FUSE, write-behind), [`dht`] (which set has a name), [`afr`] (one
-//! replica set: locks, transactions, reads), [`wire`] and its TCP form [`connection`]. [`session`] holds them together;
-//! [`volfile_server`] is where volumes come from.
+//! As in GlusterFS, the client does most of the work: it hashes names, writes to every replica and
+//! chooses the replica to read. Its layers, from the kernel down, are:
 //!
-//! What a request does on its way is told by [`trace`]. The same client heals ([`heal`], [`self_heal_daemon`]), answers `heal info` ([`heal_info`]) and moves files ([`rebalance`]); [`processes`] makes processes of it.
+//! 1. [`mount`]: FUSE and write-behind.
+//! 2. [`dht`]: finds the replica set that holds a file.
+//! 3. [`afr`]: locks, transactions, reads and caching for one replica set.
+//! 4. [`wire`], implemented over TCP by [`connection`].
+//!
+//! [`session`] connects the layers, [`volfile_server`] fetches the volume definition, and [`trace`]
+//! reports a request's path through the layers.
+//!
+//! The same client also heals ([`heal`], [`self_heal_daemon`], [`heal_info`], [`scrub`]), migrates
+//! files ([`rebalance`]) and queries bricks ([`admin`]). [`processes`] runs it as a process.
 
+pub mod admin;
 pub mod afr;
 pub mod connection;
 pub mod dht;
 pub mod heal;
 pub mod heal_info;
+mod lease;
 pub mod mount;
 pub mod processes;
 pub mod rebalance;
+pub mod scrub;
 pub mod self_heal_daemon;
 pub mod session;
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Clients as processes: the mount, the self-heal daemon, the mover.
+//! Runs clients as processes of a world: mounts, self-heal daemons and rebalance workers.
 
 use std::io;
 use std::path::Path;
@@ -6,16 +6,17 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use super::connection::Word;
-use super::mount;
+use super::mount::{self, MountOptions};
 use super::session::{Options, Session};
 use super::volfile_server::{self, Manager, Push, Source};
+use crate::i18n::Message;
 use crate::volume::definition::Volume;
 use crate::volume::glusterd::{ServerPaths, store};
 use crate::world::Reporter;
 use crate::world::reporter::{Introduction, Question};
 use crate::world::wire::{AS_IT_WAS, Ask, socket_path};
 
-/// A volume, and the line to the manager that told it.
+/// Fetches volume definitions. Also returns the connection to glusterd, if one was used.
 pub(super) fn obtain(
     source: &Source,
     machine: &str,
@@ -30,7 +31,19 @@ pub(super) fn obtain(
     }
 }
 
-/// A volume as this server's manager stored it, for a mount that was there before: all its servers may be down by now.
+/// Like [`obtain`], for exactly one volume.
+pub(super) fn obtain_one(
+    source: &Source,
+    machine: &str,
+    volume_id: &str,
+) -> io::Result<(Volume, Option<Manager>)> {
+    let (volumes, glusterd) = obtain(source, machine, volume_id)?;
+    let missing = || io::Error::other(format!("Volume {volume_id} does not exist"));
+    Ok((volumes.into_iter().next().ok_or_else(missing)?, glusterd))
+}
+
+/// Returns the definition in this server's glusterd store. It is used to restore a mount in a
+/// reopened world, where all the volume's servers may be down.
 fn as_it_was(volume_id: &str) -> Option<Volume> {
     let here = ServerPaths::here();
     let is_known = std::env::var_os(AS_IT_WAS).is_some() && here.was_started();
@@ -38,7 +51,8 @@ fn as_it_was(volume_id: &str) -> Option<Volume> {
     stored.volumes.get(volume_id.trim_start_matches('/')).cloned()
 }
 
-/// Mounts a volume (`/gv0` for a manager) and serves it until it is unmounted; `ready` is called when it is mounted.
+/// Mounts a volume such as `/gv0` and serves it until it is unmounted. Calls `ready` once it is
+/// mounted.
 pub fn mount(
     source: &Source,
     machine: &str,
@@ -46,33 +60,48 @@ pub fn mount(
     (point, read_only): (&Path, bool),
     ready: impl FnOnce(),
 ) -> io::Result<()> {
-    let (volumes, line) = match obtain(source, machine, volume_id) {
-        Err(why) => (vec![as_it_was(volume_id).ok_or(why)?], None),
+    let options = MountOptions { read_only, ..MountOptions::default() };
+    mount_with(source, machine, volume_id, (point, options), ready)
+}
+
+/// Like [`mount()`], with all mount options.
+pub(crate) fn mount_with(
+    source: &Source,
+    machine: &str,
+    volume_id: &str,
+    (point, options): (&Path, MountOptions),
+    ready: impl FnOnce(),
+) -> io::Result<()> {
+    let (volume, line) = match obtain_one(source, machine, volume_id) {
+        Err(why) => (as_it_was(volume_id).ok_or(why)?, None),
         obtained => obtained?,
     };
-    let volume =
-        volumes.into_iter().next().ok_or_else(|| io::Error::other("there is no such volume"))?;
     let point = std::fs::canonicalize(point)?;
     let server = match source {
         Source::Managers(servers) => servers.first().cloned().unwrap_or_default(),
         Source::File(_) => volume.bricks.first().map(|b| b.host.clone()).unwrap_or_default(),
     };
-    let shown = format!("{server}:/{}", volume.name);
+    let shown = format!("{server}:/{}/{}", volume.name, options.subdirectory.trim_matches('/'));
+    let refused =
+        Message::new("volume-access-refused").with("volume", &volume.name).with("machine", machine);
     let name = format!("mount:{}", point.display());
     let begin = |notice: Box<dyn Fn(usize, Word) + Send>| {
         let session = start(volume, source, machine, ("fuse", "client", &name), notice)?;
         session.wait_ready(Duration::from_secs(3));
-        // Without enough bricks it is done by a later client.
+        if session.is_refused() {
+            return Err(io::Error::other(refused.to_string()));
+        }
+        // Without quorum this fails, and a later client assigns the root's layout.
         let _ = session.files.prepare();
         if let Source::Managers(servers) = source {
             follow(&session, servers.clone(), machine.into(), volume_id.into(), line)?;
         }
         Ok(session)
     };
-    mount::serve((&point, &shown, read_only), begin, ready)
+    mount::serve_with((&point, shown.trim_end_matches('/')), options, begin, ready)
 }
 
-/// Connects to a volume's bricks, and introduces the process (which process, which role, under which name) to the keeper.
+/// Connects to a volume's bricks and registers the process with the world's keeper.
 pub(super) fn start(
     volume: Volume,
     source: &Source,
@@ -80,7 +109,7 @@ pub(super) fn start(
     (process, role, name): (&str, &str, &str),
     notice: impl Fn(usize, Word) + Send + 'static,
 ) -> io::Result<Arc<Session>> {
-    // The manager that it asked first may be dead when it is begun anew.
+    // If the mount is restarted, its original server may be down, so offer the others too.
     let also = match source {
         Source::Managers(_) => {
             volume.bricks.iter().map(|brick| format!("--volfile-server={}", brick.host)).collect()
@@ -97,7 +126,7 @@ pub(super) fn start(
     let shared: Arc<OnceLock<Weak<Session>>> = Arc::default();
     let asked = shared.clone();
     let answering = move |question: Question| {
-        // What the keeper says first is meant for the session that is about to begin.
+        // The keeper's first requests are for the session that is still being created.
         let session = asked.wait().upgrade();
         let answer = answer(session.as_deref(), &question.ask);
         question.answer(answer);
@@ -129,7 +158,7 @@ fn answer(session: Option<&Session>, ask: &Ask) -> Result<serde_json::Value, Str
     Ok(serde_json::Value::Null)
 }
 
-/// Takes the volume's changes from the managers.
+/// Applies the definition changes that glusterd pushes.
 fn follow(
     session: &Arc<Session>,
     servers: Vec<String>,
@@ -142,7 +171,7 @@ fn follow(
         volfile_server::follow(&servers, &machine, &volume_id, line, &mut |push| {
             let (Some(session), Push::Volumes(volumes)) = (session.upgrade(), push) else { return };
             if let Some(volume) = volumes.into_iter().next() {
-                // Without a thread for a new brick the old ones go on.
+                // If a thread for a new brick cannot be started, keep using the old definition.
                 let _ = session.take(volume);
             }
         })

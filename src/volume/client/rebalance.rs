@@ -1,367 +1,380 @@
-//! Moving files to where their names belong: rebalance, and emptying bricks that are to be removed.
+//! The rebalance worker, which serves `volume rebalance` and `volume remove-brick`.
 //!
-//! One process a server walks the tree. In each directory it first deals the ranges out anew ([`DefragMode::FixLayout`] stops there), then moves the files
-//! that lie on sets of its own server (those whose first brick is there) and whose names now belong elsewhere. A file is moved
-//! under its lock: clients that write to it wait, then find it gone, look for it and go on where it is now.
+//! One worker per server walks the tree. In each directory it reassigns the hash ranges, which is
+//! all that [`DefragMode::FixLayout`] does. It then migrates the files that are on its own sets and
+//! now hash to another. A set belongs to the server of its first brick.
 //!
-//! A layout that was dealt out anew carries the commit hash 0, not the volume's: names in it are looked for everywhere.
-//! Left out: the `+S+T` bits that GlusterFS shows on a file while it moves; files with several names stay where they are.
+//! A migration needs all bricks of both sets, so the walk is repeated while some files are
+//! postponed. A worker keeps no state, and can be killed and restarted at any time.
+//!
+//! A rebalance skips files with several hard links, and files whose target is short of space.
+//! Removing a brick moves everything. Unlike in GlusterFS, writes to a file wait while it is being
+//! copied, and the file does not show the `+S+T` mode bits.
 
+use std::collections::HashSet;
 use std::io;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::afr::{Set, lock};
-use super::dht::Graph;
-use super::processes;
-use super::session::Session;
+use super::dht::{Files, Graph};
+use super::session::{Session, is_on};
 use super::volfile_server::{ANSWERS, Manager, Source};
+use super::{processes, scrub};
 use crate::volume::VolumeEvent;
 use crate::volume::gfid::Gfid;
-use crate::volume::glusterd::change::DefragMode;
-use crate::volume::handshake::{Defrag, DefragState};
+use crate::volume::handshake::{Defrag, DefragMode, DefragState};
 use crate::volume::hash;
 use crate::volume::layout::Layout;
-use crate::volume::replicate::Kids;
-use crate::volume::rpc::{Change, Domain, Fop, Inode, Lock, Node};
-use crate::volume::xattr::LINKTO;
+use crate::volume::rpc::{Fop, Inode};
 use crate::world::What;
 
-/// What is copied at once.
-const PIECE: u32 = 1 << 20;
+/// The pause between two walks.
+const PAUSE: Duration = Duration::from_millis(500);
+/// The worker fails after this long without migrating any of the postponed files.
+const GIVE_UP: Duration = Duration::from_secs(30);
 
-/// Runs the mover of one server to its end.
+/// Runs one server's worker to its end.
 pub fn run(source: &Source, machine: &str, volume_id: &str, mode: DefragMode) -> io::Result<()> {
-    let (volumes, _line) = processes::obtain(source, machine, volume_id)?;
-    let volume =
-        volumes.into_iter().next().ok_or_else(|| io::Error::other("there is no such volume"))?;
+    let (volume, _glusterd) = processes::obtain_one(source, machine, volume_id)?;
     let name = format!("{machine}/rebalance");
-    let session = processes::start(
-        volume.clone(),
-        source,
-        machine,
-        ("rebalance", "client", &name),
-        |_, _| {},
-    )?;
-    let ready = session.wait_ready(Duration::from_secs(10));
+    let identity = ("rebalance", "client", name.as_str());
+    let session = processes::start(volume, source, machine, identity, |_, _| {})?;
+    session.wait_ready(Duration::from_secs(10));
     let mut mover = Mover::new(session, machine, mode, matches!(source, Source::Managers(_)));
-    if !ready {
-        mover.log("not enough bricks answered in time", libc::ENOTCONN);
-    }
-    let outcome = if ready { mover.walk() } else { Err(libc::ENOTCONN) };
-    mover.finish(outcome);
-    Ok(())
+    let outcome = mover.walk();
+    let is_complete =
+        outcome.is_ok() && (mode != DefragMode::RemoveBrick || mover.progress.failures == 0);
+    mover.progress.state = if is_complete { DefragState::Completed } else { DefragState::Failed };
+    mover.report_progress(true);
+    mover.session.reporter.flush(PAUSE);
+    mover.session.end();
+    if is_complete { Ok(()) } else { Err(io::Error::other("some files could not be migrated")) }
 }
 
+/// A worker and its progress.
 pub struct Mover {
     session: Arc<Session>,
-    graph: Arc<Graph>,
     machine: String,
     mode: DefragMode,
     progress: Defrag,
-    began: Instant,
-    told: Option<Instant>,
-    manager: Option<Manager>,
+    started: Instant,
+    reported: Option<Instant>,
+    /// Whether to report progress to glusterd, and the connection for it.
+    reports: bool,
+    glusterd: Option<Manager>,
 }
 
 impl Mover {
-    /// A walk that has not begun. `tells`: report to the server's manager.
+    /// Creates a worker. With `tells`, it reports its progress to this server's glusterd.
     pub fn new(session: Arc<Session>, machine: &str, mode: DefragMode, tells: bool) -> Self {
-        let graph = session.files.graph();
-        let manager = if tells { Manager::dial(machine, machine).ok() } else { None };
-        let volume = graph.volume.name.clone();
+        let volume = session.files.graph().volume.name.clone();
         let progress = Defrag { volume, state: DefragState::InProgress, ..Defrag::default() };
-        let (began, machine) = (Instant::now(), machine.into());
-        Self { session, graph, machine, mode, progress, began, told: None, manager }
+        let (started, machine) = (Instant::now(), machine.into());
+        Self {
+            session,
+            machine,
+            mode,
+            progress,
+            started,
+            reported: None,
+            reports: tells,
+            glusterd: None,
+        }
     }
 
+    /// Walks the tree until nothing is postponed. Fails if the walks stop making progress.
     pub fn walk(&mut self) -> Result<(), i32> {
+        let (session, mut last_progress) = (self.session.clone(), Instant::now());
+        loop {
+            let graph = session.files.graph();
+            let own = graph.volume.sets().map(|bricks| is_on(&bricks[0], &self.machine)).collect();
+            let migrated = self.progress.files;
+            (self.progress.scanned, self.progress.failures, self.progress.skipped) = (0, 0, 0);
+            let walk = Walk { files: &session.files, graph: &graph, mode: self.mode, own };
+            let outcome = walk.run(&mut |event| self.record(&graph, event));
+            if self.progress.files > migrated {
+                last_progress = Instant::now();
+            }
+            match outcome {
+                Ok(()) => return Ok(()),
+                Err(errno) if last_progress.elapsed() >= GIVE_UP => return Err(errno),
+                Err(_) => std::thread::sleep(PAUSE),
+            }
+        }
+    }
+
+    fn record(&mut self, graph: &Graph, event: Event) {
+        let path = |(dir, name): (Gfid, &Bytes)| {
+            let dir = self
+                .session
+                .files
+                .path(graph, dir)
+                .unwrap_or_else(|_| format!("<gfid:{dir}>").into());
+            let dir = String::from_utf8_lossy(&dir);
+            format!("{}/{}", dir.trim_end_matches('/'), String::from_utf8_lossy(name))
+        };
+        let volume = &graph.volume.name;
+        match event {
+            Event::Scanned => self.progress.scanned += 1,
+            Event::Skipped => self.progress.skipped += 1,
+            Event::Migrated { at, from, to, bytes } => {
+                self.progress.files += 1;
+                self.progress.size += bytes;
+                if self.session.reporter.is_watched() {
+                    let (volume, path, from, to) =
+                        (volume.clone(), path(at), graph.name(from), graph.name(to));
+                    self.session.reporter.report(
+                        None,
+                        What::Volume(VolumeEvent::Moved { volume, path, from, to, bytes }),
+                    );
+                }
+            }
+            Event::Failed { at, errno } => {
+                self.progress.failures += u64::from(!is_transient(errno));
+                let verb = if is_transient(errno) { "postponed" } else { "cannot migrate" };
+                eprintln!(
+                    "{volume}-dht: {verb} {}: {}",
+                    path(at),
+                    io::Error::from_raw_os_error(errno)
+                );
+            }
+            Event::SetAside { at } => {
+                eprintln!("{volume}-dht: kept the older of two files with one name as {}", path(at))
+            }
+        }
+        self.report_progress(false);
+    }
+
+    /// Reports to glusterd, at most once a second unless this is the final report.
+    fn report_progress(&mut self, is_final: bool) {
+        let is_due =
+            is_final || self.reported.is_none_or(|time| time.elapsed() >= Duration::from_secs(1));
+        if !self.reports || !is_due {
+            return;
+        }
+        self.reported = Some(Instant::now());
+        self.progress.seconds = self.started.elapsed().as_secs();
+        // The first attempt may find the connection to a glusterd that has since restarted.
+        for _ in 0..2 {
+            let glusterd =
+                self.glusterd.take().or_else(|| Manager::dial(&self.machine, &self.machine).ok());
+            self.glusterd = glusterd.and_then(|mut glusterd| {
+                glusterd.ask(&self.progress, ANSWERS).ok().map(|()| glusterd)
+            });
+            if self.glusterd.is_some() {
+                return;
+            }
+        }
+    }
+}
+
+/// Something that happened during a walk. `at` is a directory and a name in it.
+pub(super) enum Event<'a> {
+    Scanned,
+    Skipped,
+    Migrated { at: (Gfid, &'a Bytes), from: usize, to: usize, bytes: u64 },
+    Failed { at: (Gfid, &'a Bytes), errno: i32 },
+    SetAside { at: (Gfid, &'a Bytes) },
+}
+
+fn is_transient(errno: i32) -> bool {
+    matches!(errno, libc::EAGAIN | libc::ENOTCONN | libc::ESTALE)
+}
+
+/// One walk of the whole tree.
+pub(super) struct Walk<'a> {
+    pub files: &'a Files,
+    pub graph: &'a Graph,
+    pub mode: DefragMode,
+    /// Whether this worker migrates the files of each set.
+    pub own: Vec<bool>,
+}
+
+impl Walk<'_> {
+    /// Walks the tree. Fails if something was postponed, so that another walk is needed.
+    pub fn run(&self, record: &mut dyn FnMut(Event)) -> Result<(), i32> {
+        let (mut postponed, mut has_failures) = (None, false);
+        let mut record = |event: Event| {
+            match event {
+                Event::Failed { errno, .. } if is_transient(errno) => postponed = Some(errno),
+                Event::Failed { .. } => has_failures = true,
+                _ => {}
+            }
+            record(event);
+        };
         let mut dirs = vec![Gfid::ROOT];
         while let Some(dir) = dirs.pop() {
-            match self.directory(dir, &mut dirs) {
+            match self.directory(dir, &mut dirs, &mut record) {
                 Ok(()) => {}
-                // It was removed meanwhile.
-                Err(libc::ENOENT | libc::ESTALE) if dir != Gfid::ROOT => {}
-                // Without a set nothing can be decided any more.
-                Err(errno @ (libc::ENOTCONN | libc::EIO)) => {
-                    self.log(&format!("directory {}", self.words(dir)), errno);
-                    return Err(errno);
-                }
-                Err(errno) => {
-                    self.progress.failures += 1;
-                    self.log(&format!("directory {}", self.words(dir)), errno);
-                }
+                // The directory was removed in the meantime.
+                Err(libc::ENOENT) if dir != Gfid::ROOT => {}
+                Err(errno) => record(Event::Failed { at: (dir, &Bytes::new()), errno }),
             }
-            self.tell(false);
         }
-        Ok(())
+        match postponed {
+            Some(errno) => Err(errno),
+            None if self.mode == DefragMode::RemoveBrick && !has_failures => self.check_emptied(),
+            None => Ok(()),
+        }
     }
 
-    /// One directory: its ranges, then its files; what is below it is noted in `dirs`.
-    fn directory(&mut self, dir: Gfid, dirs: &mut Vec<Gfid>) -> Result<(), i32> {
-        let layout = self.deal_out(dir)?;
-        let mut below = std::collections::HashSet::new();
-        for (i, set) in self.graph.clone().sets.iter().enumerate() {
-            for entry in set.readdir(dir, true)? {
-                let Some(inode) = entry.inode else { continue };
-                if inode.iatt.is_dir() {
-                    if below.insert(inode.gfid) {
-                        dirs.push(inode.gfid);
+    /// Returns true if the files of this set are migrated, by this worker or by another.
+    fn is_source(&self, set: usize) -> bool {
+        self.mode != DefragMode::RemoveBrick || self.graph.volume.is_decommissioned(set)
+    }
+
+    /// Fails with EAGAIN if a file remains on a set that is being removed. A walk misses a file that
+    /// is renamed into a directory it has already visited, so this lists the bricks by gfid.
+    fn check_emptied(&self) -> Result<(), i32> {
+        for place in (0..self.graph.sets.len()).filter(|set| self.own[*set] && self.is_source(*set))
+        {
+            let set = &self.graph.sets[place];
+            for gfid in scrub::inventory(set, set.shape.all())? {
+                match set.stat(gfid) {
+                    Ok(link) if link.linkto.is_some() && link.migration.is_none() => {}
+                    Err(libc::ENOENT) => {}
+                    _ => {
+                        // This settles an interrupted migration, which a walk may not see.
+                        let _ = self.files.locate(self.graph, gfid);
+                        return Err(libc::EAGAIN);
                     }
-                } else if self.mode != DefragMode::FixLayout && self.is_own(i) {
-                    self.look_at(i, (dir, &entry.name), &inode, &layout);
-                    self.tell(false);
                 }
             }
         }
         Ok(())
     }
 
-    /// A line in the log: what could not be done, and why.
-    fn log(&self, what: &str, errno: i32) {
-        eprintln!(
-            "{}-dht: {what}: {}",
-            self.graph.volume.name,
-            io::Error::from_raw_os_error(errno)
-        );
-    }
-
-    /// A directory's path, as far as one is known.
-    fn words(&self, dir: Gfid) -> String {
-        let path = self.session.files.path(&self.graph, dir);
-        path.map_or_else(|_| format!("<gfid:{dir}>"), |p| String::from_utf8_lossy(&p).into_owned())
-    }
-
-    /// Whether this server moves a set's files.
-    fn is_own(&self, set: usize) -> bool {
-        let first = self.graph.volume.bricks.get(set * self.graph.volume.replica.max(1));
-        first.is_some_and(|b| b.host == self.machine)
-    }
-
-    /// Deals a directory's ranges out anew.
-    fn deal_out(&self, dir: Gfid) -> Result<Layout, i32> {
-        let set = self.graph.sets.first().ok_or(libc::ENOENT)?;
-        let brick = set.ready()?.iter().next().map(Kids::one).ok_or(libc::ENOTCONN)?;
-        // Every server deals out: one after the other, each from what the one before it wrote.
-        let lock = Lock { domain: Domain::Heal, gfid: dir, name: None };
-        set.wire
-            .ask(brick, &[Fop::Lock { lock: lock.clone(), wait: true }])
-            .iter()
-            .try_for_each(|(_, a)| a.outcome())?;
-        self.session.files.forget(dir);
-        let dealt = self.deal_out_locked(dir);
-        set.wire.ask(brick, &[Fop::Unlock { lock }]);
-        dealt
-    }
-
-    fn deal_out_locked(&self, dir: Gfid) -> Result<Layout, i32> {
-        let files = &self.session.files;
-        let old = files.layout(&self.graph, dir)?;
-        let path = files.path(&self.graph, dir)?;
-        // No generation: as long as files move, a name that is not where it belongs may still be elsewhere.
-        let layout = Layout::assign(&path, 0, &files.names(&self.graph)).kept_close_to(&old);
-        if layout != *old {
-            files.write_layout(&self.graph, dir, &layout)?;
-        }
-        Ok(layout)
-    }
-
-    /// Moves a file if its name belongs elsewhere; removes a link-to file that nobody needs any more.
-    fn look_at(&mut self, from: usize, at: (Gfid, &Bytes), inode: &Inode, layout: &Layout) {
-        let to = layout.find(hash::of_name(at.1));
-        if inode.linkto.is_some() {
-            if to != Some(from) {
-                // A link that stays costs a look; the next walk takes it.
-                let _ = self.drop_link(from, at, inode.gfid);
-            }
-            return;
-        }
-        self.progress.scanned += 1;
-        let Some(to) = to.filter(|to| *to != from) else { return };
-        if inode.iatt.nlink > 1 {
-            self.progress.skipped += 1;
-            return;
-        }
-        match self.carry(from, to, at, inode.gfid) {
-            Ok(size) => {
-                self.progress.files += 1;
-                self.progress.size += size;
-                self.report(at, (from, to), size);
-            }
-            // It was removed or moved meanwhile.
-            Err(libc::ENOENT) => {}
-            Err(errno) => {
-                self.progress.failures += 1;
-                let what =
-                    format!("file {} in {}", String::from_utf8_lossy(at.1), self.words(at.0));
-                self.log(&what, errno);
-            }
-        }
-    }
-
-    /// Removes a link-to file, under its lock: another server may be making a file of it, and then it is one already.
-    fn drop_link(&self, at_set: usize, at: (Gfid, &Bytes), gfid: Gfid) -> Result<(), i32> {
-        let set = &self.graph.sets[at_set];
-        let _held = set.lock(vec![lock::inode(gfid)])?;
-        let is_link =
-            set.lookup(at.0, at.1).map(|found| found.gfid == gfid && found.linkto.is_some());
-        if is_link == Ok(true) { set.unlink(at.0, at.1, false) } else { Ok(()) }
-    }
-
-    /// Moves one file under its lock.
-    fn carry(&self, from: usize, to: usize, at: (Gfid, &Bytes), gfid: Gfid) -> Result<u64, i32> {
-        let (source, target) = (&self.graph.sets[from], &self.graph.sets[to]);
-        let held = source.lock(vec![lock::inode(gfid)])?;
-        let outcome = self.carry_locked((from, source), target, at, gfid);
-        drop(held);
-        self.session.files.forget(gfid);
-        outcome
-    }
-
-    fn carry_locked(
+    /// Reassigns a directory's ranges and migrates its files. Its subdirectories go into `dirs`.
+    fn directory(
         &self,
-        (from, source): (usize, &Set),
-        target: &Set,
-        at: (Gfid, &Bytes),
-        gfid: Gfid,
-    ) -> Result<u64, i32> {
-        let inode = source.stat(gfid)?;
-        if inode.linkto.is_some() {
-            return Err(libc::ENOENT);
+        dir: Gfid,
+        dirs: &mut Vec<Gfid>,
+        record: &mut dyn FnMut(Event),
+    ) -> Result<(), i32> {
+        let layout = self.files.repair(self.graph, dir, true)?;
+        let migrates = self.mode != DefragMode::FixLayout;
+        let mut subdirectories = HashSet::new();
+        for (place, set) in self.graph.sets.iter().enumerate() {
+            for entry in set.readdir(dir, true)? {
+                // A file that was created directly on the brick gets its gfid from a lookup.
+                let inode = match entry.inode.map_or_else(|| set.lookup(dir, &entry.name), Ok) {
+                    Err(libc::ENOENT) => continue,
+                    inode => inode?,
+                };
+                if inode.iatt.is_dir() {
+                    dirs.extend(subdirectories.insert(inode.gfid).then_some(inode.gfid));
+                } else if migrates && self.own[place] && self.is_source(place) {
+                    self.file(place, (dir, &entry.name), &inode, &layout, record);
+                }
+            }
         }
-        self.prepare(from, source, target, at, &inode)?;
-        let copied = copy(source, target, &inode)
-            .and_then(|size| dress(source, target, &inode).map(|()| size));
-        let size = copied.inspect_err(|_| {
-            let _ = target.unlink(at.0, at.1, false);
-        })?;
-        // From here on it is a file of its own there; the next line ends it here.
-        if let Err(errno) = source.unlink(at.0, at.1, false) {
-            let _ = target.unlink(at.0, at.1, false);
-            return Err(errno);
+        if migrates && self.link_remaining(dir, &layout)? {
+            self.files.settle_layout(self.graph, dir, &layout)?;
         }
-        Ok(size)
+        Ok(())
     }
 
-    /// An empty file with the same identity on the target, which points back as long as it is not complete.
-    fn prepare(
+    /// Creates link-to files for the misplaced files that no worker will migrate. Returns false if
+    /// some other file is still misplaced.
+    fn link_remaining(&self, dir: Gfid, layout: &Layout) -> Result<bool, i32> {
+        for (place, set) in self.graph.sets.iter().enumerate() {
+            for entry in set.readdir(dir, true)? {
+                let hashed = layout.find(hash::of_name(&entry.name)).unwrap_or(place);
+                let is_misplaced = |inode: &Inode| {
+                    hashed != place && inode.linkto.is_none() && !inode.iatt.is_dir()
+                };
+                let Some(inode) = entry.inode.filter(is_misplaced) else { continue };
+                if self.is_source(place) && inode.iatt.nlink == 1 {
+                    return Ok(false);
+                }
+                let _ = self.files.lookup(dir, &entry.name);
+                if self.graph.sets[hashed].lookup(dir, &entry.name).is_err() {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    /// Migrates a file if it hashes to another set, or removes a link-to file that is not needed.
+    fn file(
         &self,
         from: usize,
-        source: &Set,
-        target: &Set,
-        (dir, name): (Gfid, &Bytes),
+        at: (Gfid, &Bytes),
         inode: &Inode,
-    ) -> Result<(), i32> {
-        match target.lookup(dir, name) {
-            Ok(found) if found.gfid == inode.gfid && found.linkto.is_some() => return Ok(()),
-            Ok(_) => return Err(libc::EEXIST),
+        layout: &Layout,
+        record: &mut dyn FnMut(Event),
+    ) {
+        let (files, graph) = (self.files, self.graph);
+        let to = layout.find(hash::of_name(at.1)).filter(|to| *to != from);
+        if inode.migration.is_some() {
+            let _ = files.lookup(at.0, at.1);
+            return record(Event::Failed { at, errno: libc::EAGAIN });
+        }
+        if inode.linkto.is_some() {
+            // A link-to file that stays is harmless.
+            let _ = to.map(|_| files.remove_link(graph, from, at, inode.gfid));
+            return;
+        }
+        record(Event::Scanned);
+        let Some(to) = to else { return };
+        let is_crowding = self.mode == DefragMode::Rebalance && files.would_crowd(graph, from, to);
+        if is_crowding || (self.mode != DefragMode::RemoveBrick && inode.iatt.nlink > 1) {
+            return record(Event::Skipped);
+        }
+        match files.migrate(graph, (from, to), at, inode.gfid) {
+            Ok(bytes) => record(Event::Migrated { at, from, to, bytes }),
+            // The file was removed or renamed in the meantime.
             Err(libc::ENOENT) => {}
-            Err(errno) => return Err(errno),
-        }
-        let iatt = &inode.iatt;
-        let is_link = iatt.kind() == libc::S_IFLNK;
-        let link = if is_link {
-            source.tell(inode.gfid, &Fop::Readlink { gfid: inode.gfid })?.bytes()?
-        } else {
-            Bytes::new()
-        };
-        let back = format!("{}\0", self.graph.name(from));
-        let xattrs = if iatt.is_file() {
-            vec![(Bytes::from_static(LINKTO.as_bytes()), back.into())]
-        } else {
-            vec![]
-        };
-        let mode = if iatt.is_file() { super::dht::LINKTO_MODE } else { iatt.mode };
-        target.make(dir, name, Node { mode, ..iatt.node(inode.gfid, link, xattrs) }).map(drop)
-    }
-
-    fn report(&self, (dir, name): (Gfid, &Bytes), (from, to): (usize, usize), bytes: u64) {
-        if !self.session.reporter.is_watched() {
-            return;
-        }
-        let path = self.session.files.path(&self.graph, dir).unwrap_or_default();
-        let path = format!(
-            "{}/{}",
-            String::from_utf8_lossy(&path).trim_end_matches('/'),
-            String::from_utf8_lossy(name)
-        );
-        let (from, to) = (self.graph.name(from), self.graph.name(to));
-        let volume = self.graph.volume.name.clone();
-        self.session
-            .reporter
-            .report(None, What::Volume(VolumeEvent::Moved { volume, path, from, to, bytes }));
-    }
-
-    /// Tells the manager how far it is, about once a second.
-    fn tell(&mut self, now: bool) {
-        let due = self.told.is_none_or(|t| t.elapsed() >= Duration::from_secs(1));
-        if !now && !due {
-            return;
-        }
-        self.told = Some(Instant::now());
-        self.progress.seconds = self.began.elapsed().as_secs();
-        if let Some(manager) = &mut self.manager {
-            // Without a manager it goes on; the next word dials anew.
-            if manager.ask(&self.progress, ANSWERS).is_err() {
-                self.manager = Manager::dial(&self.machine, &self.machine).ok();
+            Err(libc::EEXIST) => {
+                let errno = self.set_aside((from, to), at, record).err().unwrap_or(libc::EAGAIN);
+                record(Event::Failed { at, errno });
+            }
+            Err(errno) => {
+                // Replicas that lack the file get it from a lookup.
+                let _ = files.lookup(at.0, at.1);
+                record(Event::Failed { at, errno });
             }
         }
     }
 
-    fn finish(&mut self, outcome: Result<(), i32>) {
-        self.progress.state = match outcome {
-            Err(_) => DefragState::Failed,
-            Ok(()) => DefragState::Completed,
+    /// Resolves two files with one name on different sets, which an interrupted rename can leave.
+    /// The one that changed earlier is renamed to `NAME.GFID`.
+    fn set_aside(
+        &self,
+        (from, to): (usize, usize),
+        (dir, name): (Gfid, &Bytes),
+        record: &mut dyn FnMut(Event),
+    ) -> Result<(), i32> {
+        let _held = self.files.lock_layout(self.graph, dir)?;
+        let find = |place: usize| {
+            let set = &self.graph.sets[place];
+            set.lookup(dir, name).map(|inode| (set, inode)).map_err(|_| libc::EAGAIN)
         };
-        self.tell(true);
-        self.session.end();
-    }
-}
-
-/// Copies contents; leaves holes where there are only zeros.
-fn copy(source: &Set, target: &Set, inode: &Inode) -> Result<u64, i32> {
-    if !inode.iatt.is_file() {
-        return Ok(0);
-    }
-    let (gfid, size, time) = (inode.gfid, inode.iatt.size, Some(inode.iatt.mtime));
-    target.change_data(gfid, &Fop::Truncate { gfid, size, time }, &Bytes::new())?;
-    let mut offset = 0;
-    while offset < size {
-        let data = source.read(gfid, offset, PIECE)?;
-        if data.is_empty() {
-            return Err(libc::EIO);
+        let (first, second) = (find(from)?, find(to)?);
+        if first.1.gfid == second.1.gfid || second.1.iatt.is_dir() {
+            return Err(libc::EEXIST);
         }
-        if data.iter().any(|b| *b != 0) {
-            target.change_data(gfid, &Fop::Write { gfid, offset, time }, &data)?;
+        if !first.1.is_usable() || !second.1.is_usable() {
+            return Ok(());
         }
-        offset += data.len() as u64;
+        let (set, older) = std::cmp::min_by_key(first, second, |(_, inode)| inode.iatt.ctime);
+        let newname = Bytes::from(
+            [&name[..name.len().min(200)], format!(".{}", older.gfid).as_bytes()].concat(),
+        );
+        let (parent, time) = (dir, set.wire.now());
+        let fop = Fop::Rename {
+            parent,
+            name: name.clone(),
+            to: dir,
+            newname: newname.clone(),
+            keep: false,
+            time,
+        };
+        set.rename((dir, name), (dir, &newname), &fop)?;
+        record(Event::SetAside { at: (dir, &newname) });
+        Ok(())
     }
-    target.sync(gfid, false)?;
-    Ok(size)
-}
-
-/// Gives the copy the attributes of the original, and makes it a file in its own right.
-fn dress(source: &Set, target: &Set, inode: &Inode) -> Result<(), i32> {
-    let (gfid, iatt) = (inode.gfid, &inode.iatt);
-    for (key, value) in source.tell(gfid, &Fop::Xattrs { gfid, internal: false })?.xattrs()? {
-        target.change_metadata(gfid, &Fop::Setxattr { gfid, key, value, flags: 0 })?;
-    }
-    let mode = (iatt.kind() != libc::S_IFLNK).then_some(iatt.mode & 0o7777);
-    let times = (Some(iatt.atime), Some(iatt.mtime), Some(iatt.ctime));
-    let change = Change {
-        mode,
-        uid: Some(iatt.uid),
-        gid: Some(iatt.gid),
-        atime: times.0,
-        mtime: times.1,
-        ctime: times.2,
-    };
-    target.change_metadata(gfid, &Fop::Setattr { gfid, change })?;
-    if iatt.is_file() {
-        let key = Bytes::from_static(LINKTO.as_bytes());
-        target.change_metadata(gfid, &Fop::Removexattr { gfid, key })?;
-    }
-    Ok(())
 }

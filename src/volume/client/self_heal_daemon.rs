@@ -1,8 +1,8 @@
-//! The self-heal daemon: one a server; looks after the bricks of its own server.
+//! The self-heal daemon. Each server runs one for its own bricks.
 //!
-//! It goes through the indices of its bricks when a brick comes back, when it is told to, and every `cluster.heal-timeout`
-//! seconds; as long as a round heals something, or met another healer, another one follows a second later. `heal V full` looks at
-//! everything.
+//! It crawls the bricks' indices when a brick reconnects, on `gluster volume heal`, and every
+//! `cluster.heal-timeout` seconds. If a crawl heals something or meets another healer, another
+//! crawl follows a second later. `heal V full` examines every file.
 
 use parking_lot::{Condvar, Mutex};
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -16,19 +16,20 @@ use super::connection::Word;
 use super::heal;
 use super::heal_info::indexed;
 use super::processes;
-use super::session::Session;
+use super::session::{Session, is_on};
 use super::volfile_server::{self, Push, Source};
+use crate::volume::VolumeEvent;
 use crate::volume::definition::Volume;
 use crate::volume::gfid::Gfid;
 use crate::volume::handshake::SHD_VOLUME_ID;
+use crate::volume::options::Settings;
 use crate::volume::replicate::Kids;
-use crate::volume::{VolumeEvent, options};
 use crate::world::What;
 
-/// How many inodes are healed at once.
+/// The number of inodes healed in parallel.
 const WORKERS: usize = 16;
 
-/// What sends the healer through a volume.
+/// A request to a volume's healer thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Order {
     Heal,
@@ -64,7 +65,7 @@ pub fn run(source: &Source, machine: &str) -> io::Result<()> {
     })
 }
 
-/// These are the volumes from now on.
+/// Starts, updates and stops healers to match the given volumes.
 fn adopt(
     volumes: Vec<Volume>,
     healers: &mut HashMap<String, Healer>,
@@ -82,7 +83,13 @@ fn adopt(
     });
     for volume in volumes {
         match healers.get(&volume.name) {
-            Some(healer) => healer.session.take(volume)?,
+            Some(healer) => {
+                let is_new = healer.session.files.graph().volume.bricks != volume.bricks;
+                healer.session.take(volume)?;
+                if is_new {
+                    let _ = healer.orders.send(Order::Heal);
+                }
+            }
             None => {
                 let healer = healer(volume.clone(), source, machine)?;
                 healers.insert(volume.name, healer);
@@ -109,13 +116,13 @@ fn healer(volume: Volume, source: &Source, machine: &str) -> io::Result<Healer> 
     Ok(Healer { session, orders })
 }
 
-/// Goes through the volume whenever there is reason to.
+/// Crawls the volume on each request and after each timeout.
 fn rounds(session: &Session, machine: &str, waiting: &Receiver<Order>) {
-    let mut again = false;
+    let mut again = true;
     loop {
-        let volume = session.files.graph().volume.clone();
-        let timeout = options::value(&volume, "cluster.heal-timeout").trim().parse().unwrap_or(600);
-        let pause = Duration::from_secs(if again { 1 } else { u64::max(timeout, 1) });
+        let timeout = Settings::of(&session.files.graph().volume).heal_timeout;
+        let second = Duration::from_secs(1);
+        let pause = if again { second } else { timeout.max(second) };
         let first = match waiting.recv_timeout(pause) {
             Err(RecvTimeoutError::Disconnected) => return,
             Ok(order) => order,
@@ -125,11 +132,13 @@ fn rounds(session: &Session, machine: &str, waiting: &Receiver<Order>) {
         if orders.contains(&Order::End) {
             return;
         }
-        if !options::is_on(&volume, "cluster.self-heal-daemon") {
+        let volume = session.files.graph().volume.clone();
+        if !Settings::of(&volume).self_heal_daemon {
             continue;
         }
         let Round { healed, left, busy } = round(session, machine, orders.contains(&Order::Full));
-        again = healed + busy > 0;
+        // A new definition may have arrived during the crawl, with a brick that is already connected.
+        again = healed + busy > 0 || session.files.graph().volume.version != volume.version;
         if healed + left > 0 {
             let volume = volume.name.clone();
             session
@@ -139,12 +148,12 @@ fn rounds(session: &Session, machine: &str, waiting: &Receiver<Order>) {
     }
 }
 
-/// What a walk did, in inodes.
+/// The result of one crawl, in numbers of inodes.
 #[derive(Debug, Clone, Copy, Default)]
 struct Round {
     healed: u64,
     left: u64,
-    /// Of these, those that somebody else was healing.
+    /// The part of `left` that another process was healing.
     busy: u64,
 }
 
@@ -153,10 +162,9 @@ fn round(session: &Session, machine: &str, full: bool) -> Round {
     let replica = graph.volume.replica.max(1);
     let mut total = Round::default();
     for (n, set) in graph.sets.iter().enumerate() {
-        let hosts =
-            graph.volume.bricks.iter().skip(n * replica).take(replica).map(|b| b.host.as_str());
-        let own: Kids =
-            hosts.enumerate().filter(|(_, host)| *host == machine).map(|(i, _)| i).collect();
+        let own: Kids = (0..replica)
+            .filter(|i| is_on(&graph.volume.bricks[n * replica + i], machine))
+            .collect();
         let own = own & set.wire.up();
         let mut gfids: BTreeSet<Gfid> =
             own.iter().filter_map(|kid| indexed(set, kid)).flatten().collect();
@@ -166,7 +174,7 @@ fn round(session: &Session, machine: &str, full: bool) -> Round {
         if gfids.is_empty() {
             continue;
         }
-        if set.wire.up() != set.shape.all() {
+        if set.ready_to_heal().is_err() {
             total.left += gfids.len() as u64;
             continue;
         }
@@ -178,7 +186,7 @@ fn round(session: &Session, machine: &str, full: bool) -> Round {
     total
 }
 
-/// All that a set has. To look a name up makes it where a copy lacks it.
+/// Returns all inodes of a replica set. Looking up each name also creates it where it is missing.
 fn everything(set: &Set) -> BTreeSet<Gfid> {
     let (mut all, mut dirs) = (BTreeSet::from([Gfid::ROOT]), vec![Gfid::ROOT]);
     while let Some(dir) = dirs.pop() {
@@ -199,7 +207,7 @@ struct Queue {
     sum: Round,
 }
 
-/// Heals these and what comes into being by that, several at once.
+/// Heals these inodes, and those that the heals create, in parallel.
 fn heal_all(session: &Session, set: &Arc<Set>, todo: BTreeSet<Gfid>) -> Round {
     let todo = todo.into_iter().rev().collect();
     let shared = (Mutex::new(Queue { todo, ..Queue::default() }), Condvar::new());
@@ -233,7 +241,7 @@ fn work(session: &Session, set: &Set, (queue, changed): &(Mutex<Queue>, Condvar)
             Err(libc::ENOENT) => {}
             Err(errno) => {
                 state.sum.left += 1;
-                state.sum.busy += u64::from(errno == libc::EAGAIN);
+                state.sum.busy += u64::from(matches!(errno, libc::EAGAIN | libc::ESTALE));
             }
         }
         changed.notify_all();

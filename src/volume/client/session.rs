@@ -1,36 +1,38 @@
-//! A client's life: get the volume from a manager, keep a connection to every brick, pass on what the bricks say.
+//! A client's session: its connections to all bricks of a volume, kept in step with the definition.
 
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::io;
-use std::net::SocketAddr;
+use std::net::{SocketAddr, UdpSocket};
+use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 use std::sync::mpsc::{Receiver, Sender as Queue, channel};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use super::afr::Set;
-use super::connection::{Connection, Net, REROUTE, Target, Word};
+use super::afr::{Set, Tuning};
+use super::connection::{Connection, Net, Owner, REROUTE, Target, Word};
 use super::dht::{Files, Graph};
 use super::trace::Teller;
 use super::volfile_server::{self, Source};
 use crate::volume::definition::{Brick, Volume};
 use crate::volume::gfid::Gfid;
-use crate::volume::options;
+use crate::volume::hosts;
+use crate::volume::options::Settings;
 use crate::volume::replicate::Shape;
 use crate::volume::rpc::{Fop, Hello};
 use crate::world::{Reporter, What};
 
-/// How long a brick that came with a change may take to be reached before the change is in force.
+/// The time allowed for connecting to new bricks before a new definition takes effect.
 const FIRST_CALL: Duration = Duration::from_secs(3);
 
-/// How a client presents itself, and where it gets its volume.
+/// A client's identity and the source of its volume definition.
 #[derive(Debug, Clone)]
 pub struct Options {
     pub source: Source,
     /// `fuse`, `glustershd`, `rebalance`, `glfsheal`.
     pub process: String,
     pub machine: String,
-    /// The process as the keeper and the links know it: `mount:/mnt/gv0`.
+    /// The process's name in the world, such as `mount:/mnt/gv0`.
     pub name: String,
 }
 
@@ -38,27 +40,32 @@ pub struct Session {
     pub files: Files,
     options: Options,
     client: Gfid,
-    /// Tells what requests do on their way.
+    /// Reports request traces.
     pub teller: Arc<Teller>,
     words: Queue<(usize, Word)>,
     links: Mutex<Links>,
     pub reporter: Reporter,
+    /// Held while switching to a new definition.
+    switching: Mutex<()>,
+    /// The version of the definition that is in use or being switched to.
+    version: AtomicU64,
+    this: Weak<Self>,
 }
 
 #[derive(Default)]
 struct Links {
-    /// By the brick's name; the number is its place in `seats`.
+    /// Each brick's connection and its number, by brick name.
     by_brick: HashMap<String, (usize, Arc<Connection>)>,
-    /// Number → the brick's place in the volume.
+    /// Maps a connection's number to the brick's index in the volume.
     seats: HashMap<usize, usize>,
     next: usize,
-    /// The switch, if messages pass it.
+    /// The address of the world's switch, if messages are routed through it.
     via: Option<SocketAddr>,
 }
 
 impl Session {
-    /// Connects to a volume's bricks, as they come. `notice` gets what they say, with the connection's number, on a thread of its own,
-    /// which it must not hold up.
+    /// Starts connecting to a volume's bricks. `notice` receives each connection's events with its
+    /// number. It runs on the session's event thread and must not block.
     pub fn start(
         volume: Volume,
         options: Options,
@@ -70,7 +77,22 @@ impl Session {
         let links = Mutex::default();
         let (files, client, teller) =
             (Files::new(empty), Gfid::random(), Teller::new(reporter.clone()));
-        let session = Arc::new(Self { files, options, client, teller, words, links, reporter });
+        let (switching, version) = (Mutex::default(), AtomicU64::new(volume.version));
+        let session = Arc::new_cyclic(|this| {
+            let this = this.clone();
+            Self {
+                files,
+                options,
+                client,
+                teller,
+                words,
+                links,
+                reporter,
+                switching,
+                version,
+                this,
+            }
+        });
         session.take(volume)?;
         let (one, two) = (Arc::downgrade(&session), Arc::downgrade(&session));
         std::thread::Builder::new()
@@ -80,51 +102,72 @@ impl Session {
         Ok(session)
     }
 
-    /// The volume is this from now on: bricks that stay keep their connections.
+    /// Switches to a new definition, unless it is older than the current one. Bricks that remain
+    /// keep their connections.
     pub fn take(self: &Arc<Self>, volume: Volume) -> io::Result<()> {
+        let _switching = self.switching.lock();
         let old = self.files.graph();
-        let known: Vec<usize> = self.links.lock().seats.keys().copied().collect();
-        let mut sets = Vec::new();
-        let mut seats = HashMap::new();
-        for (n, bricks) in volume.sets().enumerate() {
-            let kids: Vec<(usize, Arc<Connection>)> = bricks
-                .iter()
-                .map(|brick| self.connection(&volume, brick))
-                .collect::<io::Result<_>>()?;
-            let set = unchanged(&old, &Shape::of(&volume, n), bricks).unwrap_or_else(|| {
-                let net = Net(kids.iter().map(|(_, c)| c.clone()).collect());
-                let near = bricks.iter().position(|b| b.host == self.options.machine);
-                Arc::new(Set::new(Shape::of(&volume, n), Arc::new(net), near))
-            });
-            for (i, (number, _)) in kids.iter().enumerate() {
-                seats.insert(*number, n * volume.replica.max(1) + i);
-            }
-            sets.push(set);
+        let is_older = volume.id == old.volume.id && volume.version < old.volume.version;
+        if !old.sets.is_empty() && (is_older || volume == old.volume) {
+            // glusterd pushes the definition again after it has started a brick.
+            self.links.lock().by_brick.values().for_each(|(_, connection)| connection.kick());
+            return Ok(());
         }
-        let grown = seats.keys().any(|number| !known.contains(number));
+        self.version.store(volume.version, SeqCst);
+        let known: Vec<usize> = self.links.lock().seats.keys().copied().collect();
+        let (mut sets, mut seats) = (Vec::new(), HashMap::new());
+        for (n, bricks) in volume.sets().enumerate() {
+            let connections = bricks.iter().map(|brick| self.connection(&volume, brick));
+            let connections: Vec<_> = connections.collect::<io::Result<_>>()?;
+            let first = n * volume.replica.max(1);
+            seats
+                .extend(connections.iter().zip(first..).map(|((number, _), seat)| (*number, seat)));
+            sets.push(unchanged(&old, &volume, n, bricks).unwrap_or_else(|| {
+                let net = Net(connections.into_iter().map(|(_, connection)| connection).collect());
+                let near = bricks.iter().position(|brick| is_on(brick, &self.options.machine));
+                let set = Set::new(Shape::of(&volume, n), Arc::new(net), near);
+                Arc::new(set.tuned(Tuning::of(&volume, n)))
+            }));
+        }
+        let is_grown = seats.keys().any(|number| !known.contains(number));
         let mut links = self.links.lock();
-        links.by_brick.retain(|_, (number, connection)| {
-            let stays = seats.contains_key(number);
-            if !stays {
-                connection.end();
-            }
-            stays
-        });
+        let removed = links.by_brick.extract_if(|_, (number, _)| !seats.contains_key(number));
+        let removed: Vec<_> = removed.map(|(_, (_, connection))| connection).collect();
         links.seats = seats;
         for (_, connection) in links.by_brick.values() {
             connection.set_patience(patience(&volume));
             connection.kick();
         }
         drop(links);
-        if !old.sets.is_empty() && grown {
-            // What works goes on working: new bricks are reached before anything is asked of them.
+        if !old.sets.is_empty() && is_grown {
+            // Connect to new bricks before using them, so that no request fails meanwhile.
             until(FIRST_CALL, || sets.iter().all(|set| set.ready().is_ok()));
         }
         self.files.switch(Graph { volume, sets });
+        removed.iter().for_each(|connection| connection.end());
         Ok(())
     }
 
-    /// The connection to a brick; a new one if there is none.
+    /// Returns this client's id, which is the same on all its connections.
+    pub(super) fn client_id(&self) -> Gfid {
+        self.client
+    }
+
+    /// Returns true if the `auth.*` options refuse this client.
+    pub(super) fn is_refused(&self) -> bool {
+        self.links.lock().by_brick.values().any(|(_, connection)| connection.is_refused())
+    }
+
+    fn numbered(&self, number: usize) -> Option<Arc<Connection>> {
+        let links = self.links.lock();
+        links
+            .by_brick
+            .values()
+            .find(|(n, _)| *n == number)
+            .map(|(_, connection)| connection.clone())
+    }
+
+    /// Returns the connection to a brick, starting one if necessary.
     fn connection(
         self: &Arc<Self>,
         volume: &Volume,
@@ -148,13 +191,15 @@ impl Session {
             (Arc::downgrade(self), self.options.source.clone(), self.options.machine.clone());
         let brick = brick.clone();
         let locate = Box::new(move || locate(&own, &source, &from, &brick));
-        let connection = Connection::start(number, target, locate, self.words.clone())?;
+        let owner: Weak<dyn Owner> = self.this.clone();
+        let connection =
+            Connection::start_for(Some(owner), number, target, locate, self.words.clone())?;
         connection.set_patience(patience(volume));
         self.links.lock().by_brick.insert(key, (number, connection.clone()));
         Ok((number, connection))
     }
 
-    /// Reach bricks through this address from now on, or directly.
+    /// Routes all connections through `via`, or directly if it is `None`.
     pub fn route(&self, via: Option<SocketAddr>) {
         let mut links = self.links.lock();
         if std::mem::replace(&mut links.via, via) == via {
@@ -162,37 +207,37 @@ impl Session {
         }
         let affected: Vec<_> = links.by_brick.values().map(|(_, c)| c.clone()).collect();
         drop(links);
-        // Locks end with their connection: nothing must be under way that rests on one.
+        // A brick releases a connection's locks when it closes, so let transactions finish first.
         let graph = self.files.graph();
         graph.sets.iter().for_each(|set| set.pause(REROUTE));
         affected.iter().for_each(|c| c.reroute());
         graph.sets.iter().for_each(|set| set.resume());
     }
 
-    /// Whether messages carry notes for those who watch the links, and requests tell their steps.
+    /// Turns request traces and message descriptions on or off.
     pub fn set_detail(&self, on: bool) {
         self.teller.set_detail(on);
         self.links.lock().by_brick.values().for_each(|(_, c)| c.set_detail(on));
     }
 
-    /// Waits until all bricks are there, or for so long. Gives whether every set works.
+    /// Waits until all bricks are connected or the time is up. Returns true if every set has
+    /// quorum.
     pub fn wait_ready(&self, patience: Duration) -> bool {
         let graph = self.files.graph();
-        until(patience, || graph.sets.iter().all(|set| set.wire.up() == set.shape.all()));
+        let is_complete = || graph.sets.iter().all(|set| set.wire.up() == set.shape.all());
+        until(patience, || is_complete() || self.is_refused());
         graph.sets.iter().all(|set| set.ready().is_ok())
     }
 
-    /// A path of an inode, or its gfid.
+    /// Returns a path of an inode, or `<gfid:…>` if none is known.
     pub fn path_of(&self, gfid: Gfid) -> String {
         let set = self.files.set_of(gfid).ok();
         set.and_then(|set| path_of(&set, gfid)).unwrap_or_else(|| format!("<gfid:{gfid}>"))
     }
 
-    /// Lets go of a file that one brick keeps for us ([`Word::Gone`]).
+    /// Releases an unlinked file that one brick is keeping for this client ([`Word::Gone`]).
     pub fn let_go(&self, gfid: Gfid, number: usize) {
-        let connection =
-            self.links.lock().by_brick.values().find(|(n, _)| *n == number).map(|(_, c)| c.clone());
-        if let Some(connection) = connection {
+        if let Some(connection) = self.numbered(number) {
             connection.post(0, vec![Fop::Close { gfid }]);
         }
     }
@@ -217,22 +262,55 @@ impl Session {
     fn report_link(&self, brick: usize, up: bool) {
         let volume = &self.files.graph().volume;
         let Some(b) = volume.bricks.get(brick) else { return };
-        let happening = crate::volume::VolumeEvent::Connection {
+        let event = crate::volume::VolumeEvent::Connection {
             volume: volume.name.clone(),
             brick: b.name(),
             up,
         };
-        self.reporter.report(None, What::Volume(happening));
+        self.reporter.report(None, What::Volume(event));
     }
 }
 
-/// How long a brick may be silent before it is given up.
+/// Returns how long a brick may be silent before it counts as down.
 fn patience(volume: &Volume) -> Duration {
-    let seconds = options::value(volume, "network.ping-timeout").trim().parse().unwrap_or(42);
-    Duration::from_secs(u64::max(seconds, 1))
+    // Zero disables the timeout.
+    let timeout = Settings::of(volume).ping_timeout;
+    if timeout.is_zero() { Duration::from_secs(u32::MAX.into()) } else { timeout }
 }
 
-/// Waits until something holds, or for so long.
+impl Owner for Session {
+    fn introduction(&self, brick: &str) -> Fop {
+        // Connecting a UDP socket sends nothing, but selects the local address towards the brick.
+        let address = || {
+            let host = hosts::resolve(brick.split_once(":/")?.0).ok()?;
+            let socket = UdpSocket::bind("0.0.0.0:0").ok()?;
+            socket.connect((host, 1)).ok()?;
+            Some(socket.local_addr().ok()?.ip().to_string())
+        };
+        let names = std::iter::once(self.options.machine.clone()).chain(address()).collect();
+        Fop::Client { names, version: self.version.load(SeqCst) }
+    }
+
+    fn reconfigure(&self, json: &str, is_handshake: bool) {
+        let (Ok(volume), Some(this)) = (serde_json::from_str::<Volume>(json), self.this.upgrade())
+        else {
+            return;
+        };
+        // A switch to this version may be waiting for this very handshake.
+        let is_known = is_handshake && volume.version <= self.version.load(SeqCst);
+        if volume.id == self.files.graph().volume.id && !is_known {
+            // If a thread for a new brick cannot be started, keep using the old definition.
+            let _ = this.take(volume);
+        }
+    }
+}
+
+/// Returns true if a brick is on this machine, under any of the machine's names.
+pub(super) fn is_on(brick: &Brick, machine: &str) -> bool {
+    brick.host == machine || hosts::server_name(&brick.host) == hosts::server_name(machine)
+}
+
+/// Waits until `holds` returns true or the time is up.
 fn until(patience: Duration, holds: impl Fn() -> bool) {
     let until = std::time::Instant::now() + patience;
     while !holds() && std::time::Instant::now() < until {
@@ -240,13 +318,16 @@ fn until(patience: Duration, holds: impl Fn() -> bool) {
     }
 }
 
-/// The set of an old graph that has these bricks in this shape: it goes on, with its locks and what it knows.
-fn unchanged(old: &Graph, wanted: &Shape, bricks: &[Brick]) -> Option<Arc<Set>> {
+/// Returns the old graph's set with the same bricks and shape, so that its locks and cache are
+/// kept.
+fn unchanged(old: &Graph, volume: &Volume, set: usize, bricks: &[Brick]) -> Option<Arc<Set>> {
     let names = |bricks: &[Brick]| bricks.iter().map(Brick::name).collect::<Vec<_>>();
-    let same = |(n, own): (usize, &[Brick])| {
-        Shape::of(&old.volume, n) == *wanted && names(own) == names(bricks)
-    };
-    old.volume.sets().enumerate().position(same).and_then(|n| old.sets.get(n).cloned())
+    let (shape, tuning) = (Shape::of(volume, set), Tuning::of(volume, set));
+    let mut candidates = old.volume.sets().zip(&old.sets);
+    let (_, same) = candidates.find(|(own, old)| {
+        old.shape == shape && old.tuning == tuning && names(own) == names(bricks)
+    })?;
+    Some(same.clone())
 }
 
 fn locate(
@@ -267,11 +348,13 @@ fn listen(session: &Weak<Session>, heard: &Receiver<(usize, Word)>, notice: &dyn
     while let Ok((number, word)) = heard.recv() {
         let Some(session) = session.upgrade() else { return };
         session.hear(number, &word);
+        let recalled = session.numbered(number).filter(|_| matches!(word, Word::MayCache));
         notice(number, word);
+        recalled.iter().for_each(Connection::return_lease);
     }
 }
 
-/// Lets bricks show that they are there.
+/// Pings every brick once a second.
 fn ping(session: &Weak<Session>) {
     loop {
         std::thread::sleep(Duration::from_secs(1));
@@ -282,9 +365,7 @@ fn ping(session: &Weak<Session>) {
     }
 }
 
-/// A path of an inode, from whichever brick knows one.
+/// Returns a path of an inode from any brick that knows one.
 pub(super) fn path_of(set: &Set, gfid: Gfid) -> Option<String> {
-    let answers = set.wire.ask(set.wire.up(), &[Fop::Path { gfid }]);
-    let paths = answers.iter().filter_map(|(_, answer)| answer.last().ok()?.clone().bytes().ok());
-    paths.map(|path| String::from_utf8_lossy(&path).into_owned()).next()
+    set.path_of(gfid).map(|path| String::from_utf8_lossy(&path).into_owned())
 }

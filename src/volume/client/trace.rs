@@ -1,12 +1,12 @@
-//! The trace of a request: each step that it takes from the mount to the disks, told while somebody watches.
+//! Request tracing: reports each step from the mount to the disks while the world is being watched.
 //!
-//! Who asks for it (a mount's thread) begins a trace; whatever that thread then does says its step in passing ([`step`]) and need
-//! not know whether anybody listens. Nothing is said, or even put into words, unless a trace was begun. A trace goes over to another
-//! thread, and by the request's number over to the bricks ([`id`]), which tell their own part.
+//! A mount thread starts a trace. Code on that thread then calls [`step`], which does nothing and
+//! formats nothing unless a trace is active. A trace can be handed to another thread. Its request
+//! number also travels to the bricks ([`id`]), which report their own steps.
 //!
-//! Watching must not change what is watched: at full speed only a few requests a second are told and the others pass in silence.
-//! When the world runs slower than the paper's time every request is told, and each step takes a moment, so that it can be
-//! followed by eye; while the world is frozen a step waits.
+//! At full speed only a few requests per second are traced, so that tracing does not slow the
+//! volume. In a slowed world every request is traced, and each step is delayed so that the user can
+//! follow it. In a frozen world each step waits.
 
 use parking_lot::{Condvar, Mutex};
 use std::cell::RefCell;
@@ -17,15 +17,15 @@ use std::time::{Duration, Instant};
 use crate::volume::VolumeEvent;
 use crate::world::{Reporter, What, date::now};
 
-/// How many requests in a row are told at full speed, and after how long there is room for another one.
-const IN_A_ROW: u32 = 32;
-const ANOTHER: Duration = Duration::from_millis(250);
-/// How long a step takes at half speed; at a tenth nine times as long.
-const MOMENT: Duration = Duration::from_millis(50);
-/// The longest that a step takes, however slow the world is.
+/// The token bucket for tracing at full speed: its size, and the time to gain one token.
+const BURST: u32 = 32;
+const REFILL: Duration = Duration::from_millis(250);
+/// The delay per step at half speed. At a tenth of full speed it is nine times as long.
+const STEP_DELAY: Duration = Duration::from_millis(50);
+/// The longest delay per step.
 const LONGEST: Duration = Duration::from_secs(2);
 
-/// What a request's id begins with on the wire.
+/// The prefix of a traced request's message id.
 const MARK: &str = "trace#";
 
 thread_local! {
@@ -44,7 +44,7 @@ pub struct Teller {
     last: AtomicU64,
     pace: Mutex<Pace>,
     changed: Condvar,
-    room: Mutex<(u32, Instant)>,
+    tokens: Mutex<(u32, Instant)>,
 }
 
 #[derive(Clone, Copy)]
@@ -53,14 +53,14 @@ struct Pace {
     frozen: bool,
 }
 
-/// A trace that another thread may go on with.
+/// A trace that another thread can resume.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Told {
     volume: String,
     request: u64,
 }
 
-/// As long as it lives, this thread tells.
+/// Keeps a trace active on this thread until it is dropped.
 pub struct Telling {
     before: Option<Trace>,
 }
@@ -72,7 +72,7 @@ impl Drop for Telling {
 }
 
 impl Teller {
-    /// Tells nothing until somebody watches.
+    /// Creates a tracer that is switched off.
     pub fn new(reporter: Reporter) -> Arc<Self> {
         Arc::new(Self {
             reporter,
@@ -80,11 +80,11 @@ impl Teller {
             last: AtomicU64::new(0),
             pace: Mutex::new(Pace { speed: 1.0, frozen: false }),
             changed: Condvar::new(),
-            room: Mutex::new((IN_A_ROW, Instant::now())),
+            tokens: Mutex::new((BURST, Instant::now())),
         })
     }
 
-    /// Somebody watches, or nobody does any more.
+    /// Turns tracing on or off.
     pub fn set_detail(&self, on: bool) {
         self.on.store(on, Relaxed);
         self.changed.notify_all();
@@ -100,15 +100,15 @@ impl Teller {
         self.changed.notify_all();
     }
 
-    /// A request begins on this thread; `None`: it is not told.
+    /// Starts tracing a request on this thread. Returns `None` if the request is not traced.
     pub fn begin(self: &Arc<Self>, volume: &str) -> Option<Telling> {
-        (self.on.load(Relaxed) && self.has_room()).then(|| {
+        (self.on.load(Relaxed) && self.take_token()).then(|| {
             let request = self.number();
             self.tell(Told { volume: volume.into(), request })
         })
     }
 
-    /// This thread goes on with a request that another one began.
+    /// Resumes a trace that another thread started.
     pub fn resume(self: &Arc<Self>, told: Option<Told>) -> Option<Telling> {
         told.map(|told| self.tell(told))
     }
@@ -117,36 +117,35 @@ impl Teller {
         Telling { before: TRACE.replace(Some(Trace { teller: self.clone(), told })) }
     }
 
-    /// A number that no client had before: the time in microseconds.
+    /// Returns a new request number, based on the time in microseconds so that clients do not
+    /// collide.
     fn number(&self) -> u64 {
         let now = now();
         let last = self.last.fetch_max(now, Relaxed);
         if last < now { now } else { self.last.fetch_add(1, Relaxed) + 1 }
     }
 
-    fn has_room(&self) -> bool {
+    fn take_token(&self) -> bool {
         if self.pace.lock().speed < 1.0 {
             return true;
         }
-        let mut room = self.room.lock();
-        let gained = room.1.elapsed().as_millis() / ANOTHER.as_millis();
+        let mut tokens = self.tokens.lock();
+        let gained = tokens.1.elapsed().as_millis() / REFILL.as_millis();
         if gained > 0 {
-            *room = (
-                (room.0 + u32::try_from(gained).unwrap_or(IN_A_ROW)).min(IN_A_ROW),
-                Instant::now(),
-            );
+            *tokens =
+                ((tokens.0 + u32::try_from(gained).unwrap_or(BURST)).min(BURST), Instant::now());
         }
-        let has = room.0 > 0;
-        room.0 -= u32::from(has);
+        let has = tokens.0 > 0;
+        tokens.0 -= u32::from(has);
         has
     }
 
-    /// A step takes its moment, and as long as the world stands still.
+    /// Delays a step according to the world's speed, and for as long as the world is frozen.
     fn wait(&self) {
         let begun = Instant::now();
         let mut pace = self.pace.lock();
         while self.on.load(Relaxed) {
-            let left = moment(pace.speed).saturating_sub(begun.elapsed());
+            let left = step_delay(pace.speed).saturating_sub(begun.elapsed());
             if pace.frozen {
                 self.changed.wait(&mut pace);
             } else if left.is_zero() {
@@ -158,19 +157,19 @@ impl Teller {
     }
 }
 
-/// How long a step takes.
-fn moment(speed: f64) -> Duration {
+/// Returns the delay per step at this speed.
+fn step_delay(speed: f64) -> Duration {
     if speed >= 1.0 || speed <= 0.0 {
         return Duration::ZERO;
     }
-    MOMENT.mul_f64((1.0 / speed - 1.0).min(1000.0)).min(LONGEST)
+    STEP_DELAY.mul_f64((1.0 / speed - 1.0).min(1000.0)).min(LONGEST)
 }
 
-/// What fills the holes of a step's text.
+/// The arguments of a step's message.
 pub type Args = Vec<(&'static str, String)>;
 
-/// The request of this thread is at `layer` now; the text `note` says what happens there, its holes filled with `args`. Nothing
-/// happens unless it is told.
+/// Reports that this thread's request has reached `layer`. `note` is the id of the message that
+/// describes the step. Does nothing unless the request is traced.
 pub fn step(layer: &str, note: &str, args: impl FnOnce() -> Args) {
     let teller = say(|Told { volume, request }| {
         let args = args().into_iter().map(|(key, value)| (key.to_owned(), value)).collect();
@@ -181,33 +180,33 @@ pub fn step(layer: &str, note: &str, args: impl FnOnce() -> Args) {
     }
 }
 
-/// Something that is worth telling beside the steps; `event` gets the volume's name.
-pub fn aside(happening: impl FnOnce(String) -> VolumeEvent) {
-    say(|told| happening(told.volume));
+/// Reports an event other than a step if the request is traced. The closure gets the volume's name.
+pub fn aside(event: impl FnOnce(String) -> VolumeEvent) {
+    say(|told| event(told.volume));
 }
 
-/// Says it if this thread tells; gives who told it.
-fn say(happening: impl FnOnce(Told) -> VolumeEvent) -> Option<Arc<Teller>> {
+/// Reports an event if this thread is tracing, and returns the tracer.
+fn say(event: impl FnOnce(Told) -> VolumeEvent) -> Option<Arc<Teller>> {
     let Trace { teller, told } = TRACE.with_borrow(Option::clone)?;
-    // What the words themselves ask of the bricks is no step.
+    // Requests made while building the event must not be traced.
     let silent = Telling { before: TRACE.take() };
-    let happening = happening(told);
+    let event = event(told);
     drop(silent);
-    teller.reporter.report(None, What::Volume(happening));
+    teller.reporter.report(None, What::Volume(event));
     Some(teller)
 }
 
-/// This thread's trace, for another one to go on with.
+/// Returns this thread's trace, so that another thread can resume it.
 pub fn told() -> Option<Told> {
     TRACE.with_borrow(|trace| trace.as_ref().map(|t| t.told.clone()))
 }
 
-/// The id of a message that belongs to this thread's trace.
+/// Returns the message id for this thread's trace.
 pub fn id() -> Option<String> {
     TRACE.with_borrow(|trace| trace.as_ref().map(|t| format!("{MARK}{}", t.told.request)))
 }
 
-/// The request that a message belongs to, by its id.
+/// Returns the request number in a traced message's id.
 pub fn request(id: &str) -> Option<u64> {
     id.strip_prefix(MARK)?.parse().ok()
 }
@@ -216,18 +215,18 @@ pub fn request(id: &str) -> Option<u64> {
 mod tests {
     use super::*;
 
-    /// A step that nobody asked for is not even put into words.
     #[test]
-    fn without_a_tale_nothing_is_said() {
-        step("dht", "way-hashed", || unreachable!("nobody listens"));
+    fn steps_do_nothing_without_a_trace() {
+        step("dht", "way-hashed", || unreachable!("no trace is active"));
         let teller = Teller::new(Reporter::silent("mount:/mnt"));
-        assert!(teller.begin("gv0").is_none(), "nobody watches");
+        assert!(teller.begin("gv0").is_none(), "tracing is off");
         assert_eq!(id(), None);
     }
 
-    /// A trace has one number wherever it goes, ends with its scope, and at full speed there are only so many of them.
+    /// A trace keeps its number across threads, ends with its scope, and is rate-limited at full
+    /// speed.
     #[test]
-    fn a_tale_goes_from_thread_to_thread() {
+    fn a_trace_can_move_between_threads() {
         let teller = Teller::new(Reporter::silent("mount:/mnt"));
         teller.set_detail(true);
         let telling = teller.begin("gv0");
@@ -242,12 +241,12 @@ mod tests {
         assert_eq!(second.join().unwrap(), first);
         assert!(request(&first).is_some() && request("call#7").is_none());
         let told = (0..100).filter(|_| teller.begin("gv0").is_some()).count();
-        assert!((1..=IN_A_ROW as usize).contains(&told), "{told} of 100 at once");
+        assert!((1..=BURST as usize).contains(&told), "{told} of 100 at once");
         teller.set_speed(0.5);
         assert!((0..100).all(|_| teller.begin("gv0").is_some()), "slow: every one");
     }
 
-    /// A frozen world holds a step until it is thawed, or until nobody watches any more.
+    /// The step continues when the world is thawed or tracing is turned off.
     #[test]
     fn a_frozen_world_holds_a_step() {
         for thaw in [|t: &Teller| t.set_frozen(false), |t: &Teller| t.set_detail(false)] {
@@ -263,18 +262,18 @@ mod tests {
             });
             assert!(
                 waits.recv_timeout(Duration::from_millis(50)).is_err(),
-                "it goes on although the world is frozen"
+                "the step continued in a frozen world"
             );
             thaw(&teller);
-            waits.recv_timeout(Duration::from_secs(5)).expect("it goes on");
+            waits.recv_timeout(Duration::from_secs(5)).expect("the step continues");
         }
     }
 
-    /// The slower the world, the longer a step, within a bound.
+    /// The delay grows as the world slows down, up to a limit.
     #[test]
-    fn a_step_takes_its_moment() {
-        assert_eq!(moment(1.0), Duration::ZERO);
-        assert_eq!(moment(0.5), MOMENT);
-        assert_eq!(moment(0.001), LONGEST);
+    fn the_step_delay_follows_the_speed() {
+        assert_eq!(step_delay(1.0), Duration::ZERO);
+        assert_eq!(step_delay(0.5), STEP_DELAY);
+        assert_eq!(step_delay(0.001), LONGEST);
     }
 }

@@ -1,4 +1,5 @@
-//! Where volumes and bricks' ports come from: a manager, or (for tests and hand-made worlds) a file.
+//! Fetches volume definitions and brick ports from glusterd, or from a file in tests and manual
+//! setups.
 
 use std::io;
 use std::net::{SocketAddr, TcpStream};
@@ -12,20 +13,20 @@ use crate::world::wire::{Dial, Envelope, decode, encode, read_frame, write_frame
 
 #[derive(Debug, Clone)]
 pub enum Source {
-    /// One volume's definition as JSON, with the ports of its bricks.
+    /// A JSON file with one volume's definition, including its bricks' ports.
     File(PathBuf),
-    /// The first of these servers whose manager answers.
+    /// The first of these servers whose glusterd answers.
     Managers(Vec<String>),
 }
 
-/// How long a manager may take to answer a client.
+/// The time allowed for glusterd to answer.
 pub const ANSWERS: Duration = Duration::from_secs(10);
 
-/// What a manager says unasked.
+/// An unsolicited message from glusterd.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Push {
     Volumes(Vec<Volume>),
-    /// Begin to heal this volume now; all that it has, or what is known to wait.
+    /// Heal this volume now. The flag selects a full crawl instead of an index crawl.
     Heal(String, bool),
 }
 
@@ -51,7 +52,8 @@ impl Manager {
         Ok(Self { stream, from: from.into(), to: host.into(), asked: 0 })
     }
 
-    /// Asks, and waits for the reply, at most so long. What is pushed meanwhile is left out.
+    /// Sends a request and waits up to `patience` for the reply. Pushes received meanwhile are
+    /// dropped.
     pub fn ask<R: Request>(&mut self, request: &R, patience: Duration) -> io::Result<R::Reply> {
         self.asked += 1;
         let id = format!("{}/{}#{}", self.from, std::process::id(), self.asked);
@@ -69,7 +71,7 @@ impl Manager {
         }
     }
 
-    /// Waits for what the manager says unasked.
+    /// Waits for the next push.
     pub fn pushed(&mut self) -> io::Result<Push> {
         self.stream.set_read_timeout(None)?;
         loop {
@@ -85,13 +87,13 @@ impl Manager {
     }
 }
 
-/// Gets volumes from the first of the managers that answers, and keeps the line.
+/// Fetches volumes from the first server that answers. Returns the open connection too.
 pub fn fetch(
     servers: &[String],
     from: &str,
     volume_id: &str,
 ) -> io::Result<(Manager, Vec<Volume>)> {
-    let mut error = io::Error::other("no server was named");
+    let mut error = io::Error::other("no server was specified");
     for host in servers {
         let ask = GetSpec { volume_id: volume_id.into() };
         match Manager::dial(from, host)
@@ -104,7 +106,7 @@ pub fn fetch(
     Err(error)
 }
 
-/// Where a brick listens right now.
+/// Returns a brick's current address.
 pub fn locate(source: &Source, from: &str, brick: &Brick) -> io::Result<SocketAddr> {
     let port = match source {
         Source::File(path) => {
@@ -117,14 +119,14 @@ pub fn locate(source: &Source, from: &str, brick: &Brick) -> io::Result<SocketAd
     if port == 0 {
         return Err(io::Error::new(
             io::ErrorKind::NotConnected,
-            format!("{} does not run", brick.name()),
+            format!("{} is not running", brick.name()),
         ));
     }
     Ok(SocketAddr::new(hosts::resolve(&brick.host)?, port))
 }
 
-/// Keeps in touch with a manager for good: calls `push` with every push, and with the volumes as they are after each new
-/// connection.
+/// Stays connected to glusterd forever. Calls `push` for every push, and with the current volumes
+/// after each reconnection.
 pub fn follow(
     servers: &[String],
     from: &str,

@@ -1,6 +1,7 @@
-//! What replication needs of the outside: to send fops to the bricks of one replica set and get the answers.
+//! The transport that AFR uses to send fops to the bricks of one replica set.
 //!
-//! The mount's wire is TCP ([`super::connection`]); tests put bricks in the same process behind it and decide what arrives when.
+//! Mounts use TCP ([`super::connection`]). The simulator runs the bricks in the same process and
+//! controls the order of delivery.
 
 use bytes::Bytes;
 
@@ -10,28 +11,29 @@ use crate::volume::xattr::Time;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Call {
-    /// The brick's place in the set.
+    /// The brick's index in the replica set.
     pub kid: usize,
-    /// The connection that is meant, by number; if it is another one by now, the call fails with ENOTCONN. 0: any.
+    /// The number of the connection to use, or 0 for any. The call fails with ENOTCONN if the
+    /// client has reconnected since.
     pub epoch: u64,
     pub fops: Vec<Fop>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Answer {
-    /// One a fop, up to and with the first that failed. `[Err(ENOTCONN)]`: the brick was not reached, or was lost; nobody
-    /// knows what it did.
+    /// One result per fop, up to and including the first failure. `[Err(ENOTCONN)]` means that the
+    /// connection failed and the outcome is unknown.
     pub results: Vec<Result<Reply, i32>>,
     pub data: Bytes,
 }
 
 impl Answer {
-    /// Of a brick that was not reached.
+    /// Returns the answer for a brick that could not be reached.
     pub fn lost() -> Self {
         Self { results: vec![Err(libc::ENOTCONN)], data: Bytes::new() }
     }
 
-    /// Whether all went well.
+    /// Returns the first error, if any.
     pub fn outcome(&self) -> Result<(), i32> {
         self.results.iter().find_map(|r| r.as_ref().err()).map_or(Ok(()), |e| Err(*e))
     }
@@ -42,18 +44,42 @@ impl Answer {
 }
 
 pub trait Wire: Send + Sync {
-    /// The number of each brick's connection, counted from 1; 0: it is down.
+    /// Returns each brick's connection number, counted from 1, or 0 if the brick is down.
     fn epochs(&self) -> Vec<u64>;
 
-    /// Sends and waits for all answers, which come in the order of the calls. `payload` is for the writes among them.
+    /// Sends the calls and returns their answers in the same order. `payload` is the data for
+    /// writes.
     fn exchange(&self, calls: Vec<Call>, payload: &Bytes) -> Vec<Answer>;
 
-    /// Sends without waiting. Each brick carries out what it is sent in the order of sending.
+    /// Sends the calls without waiting. Each brick runs its requests in the order they were sent.
     fn post(&self, calls: Vec<Call>);
 
-    /// Whether any copy may be believed by itself, and what is remembered: all bricks are there, no copy blames another, and nobody
-    /// else has the volume mounted.
+    /// Returns true if this client holds the lease of every brick. Then no replica is blamed and no
+    /// other client can change anything, so caches are valid and any replica may be read.
     fn may_cache(&self) -> bool;
+
+    /// Returns a number that identifies the current lease on all bricks, or `None` without one. It
+    /// changes whenever the lease was interrupted.
+    fn lease(&self) -> Option<u64> {
+        None
+    }
+
+    /// Like [`Wire::exchange`], but sends nothing and returns `None` unless `lease` is still held.
+    /// The calls reach each brick before the lease is returned to it.
+    fn exchange_leased(
+        &self,
+        lease: u64,
+        calls: Vec<Call>,
+        payload: &Bytes,
+    ) -> Option<Vec<Answer>> {
+        (self.lease() == Some(lease)).then(|| self.exchange(calls, payload))
+    }
+
+    /// Like [`Wire::post`], but may hold the calls back for a few milliseconds so that they travel
+    /// with the next request.
+    fn post_later(&self, calls: Vec<Call>) {
+        self.post(calls);
+    }
 
     fn now(&self) -> Time;
 
@@ -61,7 +87,7 @@ pub trait Wire: Send + Sync {
         self.epochs().iter().enumerate().filter(|(_, e)| **e > 0).map(|(i, _)| i).collect()
     }
 
-    /// The same fops for each of these bricks.
+    /// Sends the same fops to each of these bricks.
     fn ask(&self, kids: Kids, fops: &[Fop]) -> Vec<(usize, Answer)> {
         let calls = kids.iter().map(|kid| Call { kid, epoch: 0, fops: fops.to_vec() }).collect();
         kids.iter().zip(self.exchange(calls, &Bytes::new())).collect()

@@ -1,26 +1,27 @@
-//! What a transaction writes down before and after.
+//! The AFR changelog: the counter updates before and after a change.
 
 use super::{Kids, Shape};
 use crate::volume::gfid::Gfid;
 use crate::volume::rpc::Xattrop;
 use crate::volume::xattr::{AFR, DIRTY, Kind, Pending};
 
-/// Before: something of this kind is begun.
+/// Returns the pre-op, which marks the inode dirty.
 pub fn before(gfid: Gfid, kind: Kind) -> Xattrop {
     Xattrop { gfid, add: vec![(DIRTY.into(), Pending::of(kind, 1))] }
 }
 
-/// After, on a copy that has it: what was begun is ended.
+/// Returns the post-op, which clears the pre-op on a replica that applied the change.
 pub fn after(gfid: Gfid, kind: Kind) -> Xattrop {
     Xattrop { gfid, add: vec![(DIRTY.into(), Pending::of(kind, 1).negated())] }
 }
 
-/// These missed a change of this kind.
+/// Returns the update that blames the `missed` bricks for one change.
 pub fn accuse(shape: &Shape, gfid: Gfid, kind: Kind, missed: Kids) -> Xattrop {
     blame(shape, gfid, missed, Pending::of(kind, 1))
 }
 
-/// These missed that something of a kind (`S_IFREG`…) was made: so that contents and attributes follow its name.
+/// Returns the update that blames the `missed` bricks for a whole new inode of type `kind`
+/// (`S_IFREG`, …), so that its metadata and data are healed after its entry.
 pub fn newborn(shape: &Shape, gfid: Gfid, kind: u32, missed: Kids) -> Xattrop {
     let (is_dir, is_file) = (kind == libc::S_IFDIR, kind == libc::S_IFREG);
     let everything =

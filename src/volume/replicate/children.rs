@@ -1,9 +1,9 @@
-//! Sets of bricks of one replica set.
+//! Subsets of the bricks in a replica set (AFR's children).
 
 use std::fmt;
 use std::ops::{BitAnd, BitOr, Sub};
 
-/// A set of bricks by their place in the replica set, at most 32.
+/// A bit mask of bricks, by their index in the replica set. It holds at most 32.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub struct Kids(u32);
 

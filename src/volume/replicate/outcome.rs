@@ -1,19 +1,20 @@
-//! What to make of the answers of all copies to one change.
+//! Combines the replicas' answers to one change into a single outcome.
 
 use super::{Kids, Shape};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// It happened on these copies, which are enough; the others missed it.
+    /// The change succeeded on these replicas, which form a quorum. The others missed it.
     Done { on: Kids },
-    /// It happened nowhere: the errno to give, and nobody is to blame.
+    /// The change failed everywhere with this errno, so no replica is blamed.
     Refused(i32),
-    /// It happened on too few copies: the caller gets an error, these stay dirty, and nobody can say who is right.
+    /// The change succeeded on too few replicas. The caller gets an error, and these replicas stay
+    /// dirty.
     Doubtful { on: Kids },
 }
 
-/// Judges the answers: one place a brick; `None`: it was not asked, being away. `good`: the copies that nobody accuses; a change
-/// that reached only stale ones would make copies accuse each other.
+/// Judges the answers, one per brick. `None` means that the brick was down. `good` is the set of
+/// unblamed replicas: accepting a change that reached only stale ones would cause a split-brain.
 pub fn verdict(shape: &Shape, answers: &[Option<Result<(), i32>>], good: Kids) -> Verdict {
     let on: Kids = answers
         .iter()
@@ -26,7 +27,7 @@ pub fn verdict(shape: &Shape, answers: &[Option<Result<(), i32>>], good: Kids) -
     }
     let errors = || answers.iter().flatten().filter_map(|a| a.err());
     let said = errors().filter(|e| *e != libc::ENOTCONN);
-    // What most copies say; among equals the first.
+    // Use the most common error, or the first of several equally common ones.
     let most = said.clone().map(|e| said.clone().filter(|o| *o == e).count()).max();
     let errno = said.clone().find(|e| Some(said.clone().filter(|o| o == e).count()) == most);
     if on.is_empty() {
@@ -40,9 +41,8 @@ mod tests {
     use super::*;
     use crate::volume::replicate::sources::tests::shape;
 
-    /// Enough copies make a change; too few make it doubtful; a common refusal is just that.
     #[test]
-    fn answers_are_weighed() {
+    fn a_change_needs_a_quorum_with_a_good_replica() {
         let (ok, no, gone) = (Some(Ok(())), Some(Err(libc::EEXIST)), Some(Err(libc::ENOTCONN)));
         let on = |list: &[usize]| list.iter().copied().collect::<Kids>();
         let all = shape(3).all();

@@ -1,21 +1,22 @@
-//! Who accuses whom, and what follows from it.
+//! The blame matrix of one inode, and the sources that follow from it.
 
 use super::{Kids, Shape};
 use crate::volume::rpc::Inode;
 use crate::volume::xattr::{Kind, Pending};
 
-/// The accusations of all copies of one inode: `of[i][j]` is what copy `i` holds against copy `j`.
+/// The pending counters of all replicas of one inode. `of[i][j]` is what replica `i` blames on `j`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Blames {
     of: Vec<Vec<Pending>>,
-    /// What each copy has begun and not ended.
+    /// Each replica's dirty counters.
     dirty: Vec<Pending>,
-    /// The copies that were asked and answered.
+    /// The replicas that answered.
     present: Kids,
+    arbiters: Kids,
 }
 
 impl Blames {
-    /// From what each copy says; `None`: it did not answer, or has no such inode.
+    /// Builds the matrix. An item is `None` if the brick did not answer or lacks the inode.
     pub fn new<'a>(shape: &Shape, copies: impl IntoIterator<Item = Option<&'a Inode>>) -> Self {
         let copies: Vec<Option<&Inode>> = copies.into_iter().collect();
         let slot = |copy: Option<&Inode>, name: &str| {
@@ -23,6 +24,7 @@ impl Blames {
                 .map_or(Pending::default(), |(_, p)| *p)
         };
         Self {
+            arbiters: shape.arbiters,
             of: copies
                 .iter()
                 .map(|c| shape.slots.iter().map(|name| slot(*c, name)).collect())
@@ -41,22 +43,23 @@ impl Blames {
         self.present
     }
 
-    /// What copy `i` holds against copy `j`.
+    /// Returns the counters with which replica `i` blames replica `j`.
     pub fn pending(&self, i: usize, j: usize) -> Pending {
         self.of.get(i).and_then(|row| row.get(j)).copied().unwrap_or_default()
     }
 
-    /// What copy `i` has begun and not ended.
+    /// Returns the dirty counters of replica `i`.
     pub fn dirty(&self, i: usize) -> Pending {
         self.dirty.get(i).copied().unwrap_or_default()
     }
 
-    /// Copies that accuse themselves; what they say of others does not count.
+    /// Returns the replicas that blame themselves. Their blame of others is ignored.
     fn self_accused(&self, kind: Kind) -> Kids {
         self.present.iter().filter(|i| self.pending(*i, *i).get(kind) > 0).collect()
     }
 
-    /// Copies that a trustworthy one accuses. Copies that are away may be among them.
+    /// Returns the replicas that blame themselves or are blamed by a trustworthy one. They may
+    /// include bricks that are down.
     pub fn accused(&self, kind: Kind) -> Kids {
         let witnesses = self.present - self.self_accused(kind);
         let by = |i: usize| {
@@ -65,28 +68,46 @@ impl Blames {
         witnesses.iter().flat_map(by).collect::<Kids>() | self.self_accused(kind)
     }
 
-    /// Copies that nobody accuses: they may be read, and heal the others.
+    /// Returns the unblamed replicas.
     pub fn sources(&self, kind: Kind) -> Kids {
         self.present - self.accused(kind)
     }
 
-    /// Copies to read contents from; EIO if copies accuse each other, ENOTCONN if the good ones are away.
+    /// Returns the replicas that may be read, which for data excludes arbiters. Fails with EIO in a
+    /// split-brain, or with ENOTCONN if the good replicas are down.
     pub fn readable(&self, kind: Kind) -> Result<Kids, i32> {
-        let sources = self.sources(kind);
+        let sources = self.sources(kind) - self.ineligible(kind);
         if !sources.is_empty() {
             return Ok(sources);
         }
         Err(if self.is_split(kind) { libc::EIO } else { libc::ENOTCONN })
     }
 
-    /// Whether every copy that answered is accused by another one that answered.
+    /// Returns true if every replica that answered is blamed by another that answered. For data,
+    /// arbiters need not be blamed, because they cannot be the source.
     pub fn is_split(&self, kind: Kind) -> bool {
         let accused =
             |j: usize| self.present.iter().any(|i| i != j && self.pending(i, j).get(kind) > 0);
-        self.present.count() > 1 && self.present.iter().all(accused)
+        let candidates = self.present - self.ineligible(kind);
+        candidates.count() > 1 && candidates.iter().all(accused)
     }
 
-    /// Whether anything needs healing: somebody is accused, or something was begun and not ended.
+    /// Returns the bricks that cannot be a source for this kind of change: arbiters, for data.
+    pub(crate) fn ineligible(&self, kind: Kind) -> Kids {
+        if kind == Kind::Data { self.arbiters } else { Kids::NONE }
+    }
+
+    /// Returns true if the replicas that answered can be trusted to include the latest version.
+    ///
+    /// They must form a quorum. A brick that lacks the inode counts only if it is blamed for it.
+    /// Otherwise it may be a new, empty brick, or the inode may have been deleted.
+    pub(crate) fn has_quorum(&self, shape: &Shape, absent: Kids) -> bool {
+        let blamed =
+            self.accused(Kind::Data) | self.accused(Kind::Metadata) | self.accused(Kind::Entry);
+        !self.present.is_empty() && shape.suffices(self.present | (absent & blamed))
+    }
+
+    /// Returns true if no replica is blamed or dirty.
     pub fn is_clean(&self) -> bool {
         let zero = |i: usize| {
             self.dirty(i).is_zero() && (0..self.of.len()).all(|j| self.pending(i, j).is_zero())
@@ -94,7 +115,7 @@ impl Blames {
         self.present.iter().all(zero)
     }
 
-    /// Whether anybody accuses anybody of missing something of this kind, or something of it is undecided.
+    /// Returns true if any replica is blamed or dirty for this kind of change.
     pub fn needs(&self, kind: Kind) -> bool {
         !self.accused(kind).is_empty() || self.present.iter().any(|i| self.dirty(i).get(kind) > 0)
     }
@@ -109,7 +130,6 @@ pub(crate) mod tests {
         Shape { quorum: true, ..Shape::of(&volume(n, n), 0) }
     }
 
-    /// Dirty alone makes no copy unreadable.
     #[test]
     fn dirty_copies_may_be_read() {
         let dirty =
@@ -117,5 +137,15 @@ pub(crate) mod tests {
         let blames = Blames::new(&shape(3), [Some(&dirty), Some(&dirty), None]);
         assert_eq!(blames.readable(Kind::Data), Ok(Kids::first(2)));
         assert!(!blames.is_clean());
+    }
+
+    #[test]
+    fn an_arbiter_decides_but_is_never_read() {
+        let shape = Shape { arbiters: Kids::one(2), ..shape(3) };
+        let blame = vec![("gv0-client-0".into(), Pending::of(Kind::Data, 1))];
+        let (stale, witness) = (Inode::default(), Inode { blame, ..Inode::default() });
+        let readable = |copies| Blames::new(&shape, copies).readable(Kind::Data);
+        assert_eq!(readable([Some(&stale), Some(&witness), Some(&witness)]), Ok(Kids::one(1)));
+        assert_eq!(readable([Some(&stale), None, Some(&witness)]), Err(libc::ENOTCONN));
     }
 }

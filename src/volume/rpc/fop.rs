@@ -1,58 +1,62 @@
-//! The operations, with what each needs and gives, its name, and what kind of change it is.
+//! The file operations (fops), with their arguments, results and names.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Blob, Change, Domain, Hello, Lock, Node, Xattrop};
+use super::admin::Query;
+use super::{Blob, Change, Domain, FileLock, Hello, Lock, Node, Xattrop};
 use crate::volume::gfid::Gfid;
 use crate::volume::xattr::{Kind, Time};
 
-/// One operation on a brick. Names of GlusterFS's own fops where it has one.
+/// One operation on a brick.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Fop {
-    /// Who calls. First on every connection. Gives `Reply::Welcome`.
+    /// Identifies the client. It comes first on every connection. Returns `Reply::Welcome`.
     Hello(Hello),
-    /// Asks for a sign of life. Gives `Reply::Done`.
+    /// Checks that the brick is alive and renews the lease. Returns `Reply::Welcome`.
     Ping,
-    /// A name in a directory. Gives `Reply::Inode`; ENOENT.
+    /// Looks up a name in a directory. Returns `Reply::Inode`, or ENOENT.
     Lookup {
         parent: Gfid,
         name: Blob,
-        /// The identity that the file gets if it was put on the brick by hand and has none; nil: none (ENODATA).
+        /// The gfid to assign if the file was created directly on the brick and has none. If this
+        /// is nil, such a lookup fails with ENODATA.
         fresh: Gfid,
     },
-    /// An inode by its gfid. Gives `Reply::Inode`; ENOENT.
+    /// Looks up an inode by gfid. Returns `Reply::Inode`, or ENOENT.
     Stat { gfid: Gfid },
-    /// The next entries of a directory. Gives `Reply::Entries`.
+    /// Reads the next entries of a directory. Returns `Reply::Entries`.
     Readdir {
         gfid: Gfid,
-        /// The cookie of the last entry seen; 0 at first.
+        /// The cookie of the last entry already read, or 0 to start.
         after: u64,
         /// Whether to send each entry's inode too.
         plus: bool,
     },
-    /// The target of a symbolic link. Gives `Reply::Bytes`.
+    /// Reads a symlink's target. Returns `Reply::Bytes`.
     Readlink { gfid: Gfid },
-    /// Gives `Reply::Data`; fewer bytes than asked only at the end of the file.
+    /// Returns `Reply::Data`, which is short only at the end of the file.
     Read { gfid: Gfid, offset: u64, size: u32 },
-    /// Writes the payload. Gives `Reply::Changed`.
+    /// Writes the payload. Returns `Reply::Changed`.
     Write {
         gfid: Gfid,
         offset: u64,
-        /// New mtime and ctime; `None` (heal): leave them.
+        /// The new mtime and ctime. Self-heal passes `None` to leave them unchanged.
         time: Option<Time>,
     },
-    /// Sets the length. Gives `Reply::Changed`.
+    /// Sets the length. Returns `Reply::Changed`.
     Truncate {
         gfid: Gfid,
         size: u64,
-        /// New mtime and ctime; `None` (heal): leave them.
+        /// The new mtime and ctime. Self-heal passes `None` to leave them unchanged.
         time: Option<Time>,
     },
-    /// Sets mode, owner, times. Gives `Reply::Changed`.
+    /// Sets the mode, owner or timestamps. Returns `Reply::Changed`.
     Setattr { gfid: Gfid, change: Change },
-    /// `create`, `mkdir`, `mknod`, `symlink`: by the type in `node.mode`. Gives `Reply::Inode`; EEXIST.
+    /// Performs `create`, `mkdir`, `mknod` or `symlink`, depending on `node.mode`. Returns
+    /// `Reply::Inode`, or EEXIST.
     Make { parent: Gfid, name: Blob, node: Box<Node> },
-    /// Another name for a file. Gives `Reply::Inode`; EEXIST. Does nothing if the name is this file already.
+    /// Adds a hard link, unless the name already refers to this file. Returns `Reply::Inode`, or
+    /// EEXIST.
     Link {
         gfid: Gfid,
         /// The directory of the new name.
@@ -60,35 +64,36 @@ pub enum Fop {
         name: Blob,
         time: Time,
     },
-    /// Removes a name of something that is no directory. Gives `Reply::Changed` of the directory.
+    /// Removes a name other than a directory. Returns `Reply::Changed` for the parent.
     Unlink {
         parent: Gfid,
         name: Blob,
-        /// The caller has it open: keep the contents until [`Fop::Close`].
+        /// The caller has the file open, so keep its data until [`Fop::Close`].
         keep: bool,
         time: Time,
     },
-    /// Removes an empty directory. Gives `Reply::Changed` of the parent; ENOTEMPTY.
+    /// Removes an empty directory. Returns `Reply::Changed` for the parent, or ENOTEMPTY.
     Rmdir { parent: Gfid, name: Blob, time: Time },
-    /// Moves a name, over what has the new name. Gives `Reply::Inode` of what was moved.
+    /// Renames an entry, replacing any entry with the new name. Returns `Reply::Inode` for the
+    /// renamed file.
     Rename {
         parent: Gfid,
         name: Blob,
         to: Gfid,
         newname: Blob,
-        /// The caller has the file that is overwritten open.
+        /// The caller has the replaced file open.
         keep: bool,
         time: Time,
     },
-    /// The value of one attribute. Gives `Reply::Bytes`; ENODATA.
+    /// Reads one extended attribute. Returns `Reply::Bytes`, or ENODATA.
     Getxattr { gfid: Gfid, key: Blob },
-    /// All attributes with their values, internal ones too if asked for. Gives `Reply::Xattrs`.
+    /// Reads all extended attributes. Returns `Reply::Xattrs`.
     Xattrs {
         gfid: Gfid,
-        /// With the volume's own.
+        /// Whether to include the volume's own attributes.
         internal: bool,
     },
-    /// Gives `Reply::Changed`. `flags` as of setxattr(2).
+    /// Sets an extended attribute. Returns `Reply::Changed`.
     Setxattr {
         gfid: Gfid,
         key: Blob,
@@ -96,59 +101,104 @@ pub enum Fop {
         /// `XATTR_CREATE`, `XATTR_REPLACE` or 0.
         flags: i32,
     },
-    /// Gives `Reply::Changed`; ENODATA.
+    /// Removes an extended attribute. Returns `Reply::Changed`, or ENODATA.
     Removexattr { gfid: Gfid, key: Blob },
-    /// What was written is on the disk when this is answered. Gives `Reply::Done`.
+    /// Flushes a file to disk. Returns `Reply::Done`.
     Fsync {
         gfid: Gfid,
-        /// Contents alone.
+        /// Flush only the data, like fdatasync(2).
         data: bool,
     },
-    /// Room on the brick. Gives `Reply::Room`.
+    /// Reports disk usage. Returns `Reply::Room`.
     Statfs,
-    /// The caller no longer needs a file that was unlinked with `keep`. Gives `Reply::Done`.
+    /// Releases a file that was unlinked with `keep`. Returns `Reply::Done`.
     Close { gfid: Gfid },
-    /// Adds to counters. Gives `Reply::Done`.
+    /// Adds to pending counters. Returns `Reply::Done`.
     Xattrop(Xattrop),
-    /// Takes a lock. Gives `Reply::Done`, later if it must wait; EAGAIN if it must not.
+    /// Takes a lock. Returns `Reply::Done` once it is granted, or EAGAIN if it is busy and `wait`
+    /// is false.
     Lock {
         lock: Lock,
         /// Whether to wait until it is free.
         wait: bool,
     },
-    /// Gives a lock back. Gives `Reply::Done`, also if it was not held.
+    /// Releases a lock. Returns `Reply::Done`, even if the lock was not held.
     Unlock { lock: Lock },
-    /// The gfids in an index. Gives `Reply::Gfids`.
+    /// Lists the gfids in an index. Returns `Reply::Gfids`.
     Index {
-        /// `false`: those that blame somebody; `true`: those that are dirty.
+        /// Selects the index of dirty inodes instead of the index of inodes that blame a replica.
         dirty: bool,
     },
-    /// A checksum of a part of a file (`rchecksum`). Gives `Reply::Checksums`, one a block.
+    /// Computes one checksum per block for part of a file. Returns `Reply::Checksums`.
     Checksum {
         gfid: Gfid,
         offset: u64,
-        /// Bytes a block.
+        /// The block size in bytes.
         block: u32,
         count: u32,
     },
-    /// A path of an inode on this brick, from the volume's root: `/d1/f`. Gives `Reply::Bytes`; ENOENT if it has none.
+    /// Finds a path of an inode, such as `/d1/f`. Returns `Reply::Bytes`, or ENOENT if it has none.
     Path { gfid: Gfid },
-    /// Puts a file that healing must remove out of sight, under `.glusterfs-anonymous-inode-<volume-id>`. Gives `Reply::Done`.
+    /// Moves an entry that self-heal must remove to `.glusterfs-anonymous-inode-<volume-id>`.
+    /// Returns `Reply::Done`.
     Park { parent: Gfid, name: Blob },
+    /// Precedes `Hello` with the client's host name and address, for `auth.allow`, and the version
+    /// of its volume definition. Returns `Reply::Done`.
+    Client { names: Vec<String>, version: u64 },
+    /// Fails with EAGAIN unless the client holds the lease, which stops the rest of the request.
+    CheckLease,
+    /// Gives up a recalled lease. Returns `Reply::Done`.
+    ReturnLease,
+    /// Performs fallocate(2). Returns `Reply::Changed`.
+    Fallocate { gfid: Gfid, offset: u64, length: u64, mode: i32, time: Time },
+    /// Reads several whole files of at most `limit` bytes each. Returns `Reply::Files`.
+    ReadFiles { gfids: Vec<Gfid>, limit: u32 },
+    /// Replaces all of one owner's byte-range locks on a file. Returns `Reply::Done`, or EAGAIN if
+    /// another owner has a conflicting lock.
+    SetFileLocks { gfid: Gfid, owner: u64, locks: Vec<FileLock> },
+    /// Looks for another owner's lock that conflicts with `lock`. Returns `Reply::Conflict`.
+    TestFileLock { gfid: Gfid, owner: u64, lock: FileLock },
+    /// Reports an open or close for the brick's statistics. Returns `Reply::Done`.
+    Track { gfid: Gfid, access: Access },
+    /// Sets or removes a file's migration marker. With `promote`, a link-to file also becomes an
+    /// ordinary file. It is idempotent. Returns `Reply::Done`.
+    Mark { gfid: Gfid, marker: Option<Blob>, promote: bool },
+    /// Removes a name if it refers to `gfid`, whose data is on another subvolume. It is idempotent,
+    /// and is not reported to other mounts as a deletion. Returns `Reply::Done`.
+    Discard { parent: Gfid, name: Blob, gfid: Gfid },
+    /// Lists the gfids that start with the byte `prefix`, except directories. Returns `Reply::Gfids`.
+    Inventory { prefix: u8 },
+    /// Returns `Reply::Report`.
+    Admin(Query),
+}
+
+/// What [`Fop::Track`] reports.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Access {
+    Open,
+    Close,
+    OpenDir,
 }
 
 impl Fop {
-    /// Its name in GlusterFS's style, for the wire.
+    /// Returns the GlusterFS name of the operation.
     pub fn name(&self) -> &'static str {
         match self {
-            Self::Hello(_) => "SETVOLUME",
+            Self::Hello(_) | Self::Client { .. } => "SETVOLUME",
+            Self::CheckLease | Self::ReturnLease => "LEASE",
+            Self::Fallocate { .. } => "FALLOCATE",
+            Self::SetFileLocks { .. } | Self::TestFileLock { .. } => "LK",
+            Self::Track { access: Access::Open, .. } => "OPEN",
+            Self::Track { access: Access::Close, .. } => "RELEASE",
+            Self::Track { access: Access::OpenDir, .. } => "OPENDIR",
+            Self::Admin(_) => "IPC",
             Self::Ping => "PING",
             Self::Lookup { .. } => "LOOKUP",
             Self::Stat { .. } => "STAT",
             Self::Readdir { plus: true, .. } => "READDIRP",
             Self::Readdir { .. } => "READDIR",
             Self::Readlink { .. } => "READLINK",
-            Self::Read { .. } => "READ",
+            Self::Read { .. } | Self::ReadFiles { .. } => "READ",
             Self::Write { .. } => "WRITE",
             Self::Truncate { .. } => "TRUNCATE",
             Self::Setattr { .. } => "SETATTR",
@@ -159,11 +209,11 @@ impl Fop {
                 _ => "MKNOD",
             },
             Self::Link { .. } => "LINK",
-            Self::Unlink { .. } => "UNLINK",
+            Self::Unlink { .. } | Self::Discard { .. } => "UNLINK",
             Self::Rmdir { .. } => "RMDIR",
             Self::Rename { .. } | Self::Park { .. } => "RENAME",
             Self::Getxattr { .. } | Self::Xattrs { .. } | Self::Path { .. } => "GETXATTR",
-            Self::Setxattr { .. } => "SETXATTR",
+            Self::Setxattr { .. } | Self::Mark { .. } => "SETXATTR",
             Self::Removexattr { .. } => "REMOVEXATTR",
             Self::Fsync { .. } => "FSYNC",
             Self::Statfs => "STATFS",
@@ -173,21 +223,23 @@ impl Fop {
                 "ENTRYLK"
             }
             Self::Lock { .. } | Self::Unlock { .. } => "INODELK",
-            Self::Index { .. } => "READDIR",
+            Self::Index { .. } | Self::Inventory { .. } => "READDIR",
             Self::Checksum { .. } => "RCHECKSUM",
         }
     }
 
-    /// Which kind of change it is, if it changes what copies must agree on.
+    /// Returns the kind of change, or `None` if the operation changes nothing that is replicated.
     pub fn kind(&self) -> Option<Kind> {
         match self {
-            Self::Write { .. } | Self::Truncate { .. } => Some(Kind::Data),
-            Self::Setattr { .. } | Self::Setxattr { .. } | Self::Removexattr { .. } => {
-                Some(Kind::Metadata)
-            }
+            Self::Write { .. } | Self::Truncate { .. } | Self::Fallocate { .. } => Some(Kind::Data),
+            Self::Setattr { .. }
+            | Self::Setxattr { .. }
+            | Self::Removexattr { .. }
+            | Self::Mark { .. } => Some(Kind::Metadata),
             Self::Make { .. }
             | Self::Link { .. }
             | Self::Unlink { .. }
+            | Self::Discard { .. }
             | Self::Rmdir { .. }
             | Self::Rename { .. } => Some(Kind::Entry),
             _ => None,

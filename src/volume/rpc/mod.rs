@@ -1,13 +1,16 @@
-//! What a client and a brick say to each other.
+//! The protocol between clients and bricks.
 //!
-//! A request is a short list of **fops** (file operations) that the brick carries out one after the other and stops at the first
-//! that fails: lock, count what is begun, write, all in one round trip. Files are named by gfid, names by their directory's
-//! gfid; the only thing that a brick remembers of a connection is its locks and the files it keeps
-//! open beyond their last name, so a connection may be replaced at any time.
+//! A request is a short list of **fops** (file operations). The brick runs them in order and stops
+//! at the first failure, so a lock, a pre-op and a write need only one round trip. Files are
+//! identified by gfid, and directory entries by the parent's gfid and a name. A connection has no
+//! state on the brick other than its lease, its locks and its unlinked open files, so a client can
+//! reconnect at any time.
 //!
-//! On the wire each message is an `Envelope` (see [`super::frame`]) whose body is: length of the header (u32,
-//! big-endian), header (postcard of [`Request`] or [`ToClient`]), payload (the bytes written or read, raw). Requests and
-//! answers are matched by `id`; a brick answers in any order.
+//! Each message travels in an `Envelope` (see [`super::frame`]). The body is the header's length
+//! (u32, big-endian), the header (a [`Request`] or [`ToClient`] in postcard encoding) and the raw
+//! payload of a read or write. Answers may arrive in any order and are matched to requests by `id`.
+
+use std::time::Duration;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -15,74 +18,93 @@ use serde::{Deserialize, Serialize};
 use super::gfid::Gfid;
 use super::xattr::{DIRTY, Pending, Time};
 
+pub mod admin;
+mod file_lock;
 mod fop;
 
-pub use fop::Fop;
+pub use file_lock::FileLock;
+pub use fop::{Access, Fop};
 
-/// A file name, or a key or value of an attribute: any bytes.
+/// How long a client may rely on a lease after it sent the request that granted or renewed it.
+pub const LEASE: Duration = Duration::from_secs(3);
+
+/// The key of a pseudo-attribute in [`Node::xattrs`]. Its value is the mode before the umask was
+/// applied (u32, big-endian), which the brick uses if the parent directory has a default ACL.
+pub(crate) const UNMASKED_MODE: &[u8] = b"unmasked-mode";
+
+/// A file name, or the key or value of an extended attribute. It may contain any bytes.
 pub type Blob = Bytes;
 
-/// One message from a client: fops to carry out in order, until one fails. At most one of them is a [`Fop::Write`]; its data
-/// is the message's payload.
+/// A list of fops to run in order until one fails. [`Fop::Unlock`] runs even after a failure. At
+/// most one fop is a [`Fop::Write`], and its data is the message's payload.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Request {
-    /// Chosen by the client; comes back in the answer. 0: no answer is wanted.
+    /// Chosen by the client and repeated in the answer. The brick does not answer id 0.
     pub id: u64,
     pub fops: Vec<Fop>,
 }
 
-/// One message from a brick.
+/// A message from a brick.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum ToClient {
-    /// The outcome of a request: one entry a fop, up to and with the first that failed (errno). If one of them is a
-    /// [`Reply::Data`], its bytes are the message's payload.
+    /// The results of a request: one per fop, up to and including the first failure (an errno). If
+    /// one is a [`Reply::Data`], its bytes are the message's payload.
     Answer { id: u64, results: Vec<Result<Reply, i32>> },
-    /// Another mount removed the last name of a file. It is kept, as if this client had removed it with `keep`: say
-    /// [`Fop::Close`] when you do not have it open (any more).
+    /// Another mount removed a file's last link. The brick keeps the file until this client sends
+    /// [`Fop::Close`].
     Gone { gfid: Gfid },
-    /// Whether the client may believe what it remembers, and any copy by itself: no file on this brick blames another copy, and
-    /// nobody else has the volume mounted.
+    /// With `false`, recalls the client's lease. The client must stop using its caches and then
+    /// send [`Fop::ReturnLease`]. Leases are granted only by [`Reply::Welcome`].
     MayCache(bool),
+    /// A newer volume definition, as JSON. It precedes the brick's next answer, so a client cannot
+    /// act on an answer with an older definition than the brick has.
+    Definition(String),
 }
 
-/// Who calls.
+/// Identifies a client to a brick.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
-    /// Unique to the process, the same on all its connections and reconnections.
+    /// Unique to the process, and the same on all its connections.
     pub client: Gfid,
     /// `fuse`, `glustershd`, `rebalance`, `glfsheal`.
     pub process: String,
-    /// The path on the brick's server that the client believes it is talking to; another one is refused (ENOENT).
+    /// The brick path that the client expects. The brick refuses any other path with ENOENT.
     pub brick: String,
 }
 
-/// What a fop gives.
+/// The result of a fop.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Reply {
     Done,
-    /// You are known.
+    /// The answer to [`Fop::Hello`] and [`Fop::Ping`].
     Welcome {
-        /// See [`ToClient::MayCache`].
+        /// True if the client is granted a lease for [`LEASE`], counted from when it sent the
+        /// request.
         may_cache: bool,
     },
     Inode(Box<Inode>),
-    /// The inode after the change.
+    /// The inode's attributes after the change.
     Changed(Iatt),
-    /// So many bytes were read; they are the message's payload.
+    /// The number of bytes read. The bytes are the message's payload.
     Data(u32),
-    /// A value, a target, a path.
+    /// An attribute value, a symlink target or a path.
     Bytes(Blob),
     Xattrs(Vec<(Blob, Blob)>),
-    /// Entries; none: the end.
+    /// Directory entries. An empty list marks the end of the directory.
     Entries(Vec<Entry>),
     Gfids(Vec<Gfid>),
-    /// xxHash64 of each block, and how many bytes it has.
+    /// The xxHash64 and the length of each block.
     Checksums(Vec<(u64, u32)>),
     Room(Room),
+    /// The data of each requested file, or `None` if it is unreadable or too large.
+    Files(Vec<Option<Blob>>),
+    /// The lock that conflicts with the tested one, if any.
+    Conflict(Option<FileLock>),
+    Report(Box<admin::Report>),
 }
 
 impl Reply {
-    /// The inode in it; EIO if it holds something else, as below.
+    /// Returns the inode. Like the accessors below, fails with EIO for any other kind of reply.
     pub fn inode(self) -> Result<Inode, i32> {
         if let Self::Inode(inode) = self { Ok(*inode) } else { Err(libc::EIO) }
     }
@@ -95,7 +117,7 @@ impl Reply {
         if let Self::Xattrs(all) = self { Ok(all) } else { Err(libc::EIO) }
     }
 
-    /// The inode in it, whole or its figures alone.
+    /// Returns the attributes from an `Inode` or `Changed` reply.
     pub fn iatt(&self) -> Option<Iatt> {
         match self {
             Self::Inode(inode) => Some(inode.iatt),
@@ -105,12 +127,12 @@ impl Reply {
     }
 }
 
-/// What kind of thing, how large, whose, since when: `struct stat` as the volume tells it.
+/// A file's attributes: the volume's version of `struct stat`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Iatt {
     /// Type and permissions.
     pub mode: u32,
-    /// Names that a user can see (the handle is not counted).
+    /// The number of hard links, not counting the handle.
     pub nlink: u32,
     pub uid: u32,
     pub gid: u32,
@@ -127,13 +149,13 @@ pub struct Iatt {
 }
 
 impl Iatt {
-    /// Something new with these figures.
+    /// Returns a request to create a file with these attributes.
     pub fn node(&self, gfid: Gfid, target: Blob, xattrs: Vec<(Blob, Blob)>) -> Node {
         let Self { mode, uid, gid, rdev, mtime: time, .. } = *self;
         Node { gfid, mode, uid, gid, rdev, target, time, xattrs }
     }
 
-    /// The type bits of the mode (`S_IFREG`, `S_IFDIR`, …).
+    /// Returns the type bits of the mode (`S_IFREG`, `S_IFDIR`, …).
     pub fn kind(&self) -> u32 {
         self.mode & libc::S_IFMT
     }
@@ -147,60 +169,72 @@ impl Iatt {
     }
 }
 
-/// An inode as one brick has it.
+/// An inode as stored on one brick.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Inode {
     pub gfid: Gfid,
     pub iatt: Iatt,
-    /// Whom this copy accuses: slot name (`gv0-client-2`, or `dirty`) and counters. Zeros are left out.
+    /// The non-zero pending counters, each with the client name that it blames (`gv0-client-2`) or
+    /// `dirty`.
     pub blame: Vec<(String, Pending)>,
-    /// A directory's range of hashes, raw.
+    /// A directory's encoded hash range.
     pub dht: Option<Blob>,
     /// The subvolume that has the data, if this is a link-to file.
     pub linkto: Option<String>,
+    /// The value of [`MIGRATION`](super::xattr::MIGRATION) while the file is being migrated.
+    pub migration: Option<Blob>,
 }
 
+impl Inode {
+    /// Returns true unless this is a link-to file or either end of an unfinished migration.
+    pub(crate) fn is_usable(&self) -> bool {
+        self.linkto.is_none() && self.migration.is_none()
+    }
+}
+
+/// A directory entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     pub name: Blob,
-    /// Its place: give the last one as `after` to go on.
+    /// The position in the directory. Pass the last cookie as `after` to continue.
     pub cookie: u64,
     /// `DT_REG`, `DT_DIR`, …
     pub kind: u8,
-    /// Its inode, if asked for and readable.
+    /// The entry's inode, if it was requested and is readable.
     pub inode: Option<Inode>,
 }
 
+/// Disk usage, as in statvfs(3).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Room {
-    /// Bytes a block.
+    /// The block size in bytes.
     pub block: u64,
     pub blocks: u64,
     pub free: u64,
-    /// Free ones for everybody.
+    /// Free blocks available to unprivileged users.
     pub available: u64,
     pub files: u64,
     pub files_free: u64,
-    /// Which file system it is; equal for bricks that share one.
+    /// Identifies the file system. Bricks that share one have the same value.
     pub fsid: u64,
 }
 
-/// Adds to counters on one inode.
+/// Adds to the pending counters of one inode.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Xattrop {
     pub gfid: Gfid,
-    /// Key (`user.afr.dirty`, `user.afr.gv0-client-2`) and what to add.
+    /// Each key (`user.afr.dirty`, `user.afr.gv0-client-2`) and the amount to add.
     pub add: Vec<(String, Pending)>,
 }
 
 impl Xattrop {
-    /// Whether it says that a copy missed something.
+    /// Returns true if this operation blames a replica.
     pub fn accuses(&self) -> bool {
         self.add.iter().any(|(key, add)| key != DIRTY && add.is_more())
     }
 }
 
-/// Something new in a directory.
+/// A file, directory, symlink or special file to create.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Node {
     pub gfid: Gfid,
@@ -214,7 +248,7 @@ pub struct Node {
     pub xattrs: Vec<(Blob, Blob)>,
 }
 
-/// What to change of an inode; `None`: leave it.
+/// Attribute changes. A field that is `None` is left unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Change {
     pub mode: Option<u32>,
@@ -229,15 +263,16 @@ pub struct Change {
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Lock {
-    /// Locks of different domains do not know each other.
+    /// Locks in different domains never conflict.
     pub domain: Domain,
     pub gfid: Gfid,
-    /// In the entry domain: one name of the directory; `None`: all names at once.
+    /// The directory entry to lock, or `None` for all entries. Used in the entry and layout
+    /// domains.
     pub name: Option<Blob>,
 }
 
 impl Lock {
-    /// Whether they protect something in common.
+    /// Returns true if the two locks conflict.
     pub fn meets(&self, other: &Self) -> bool {
         let names = self.name.is_none() || other.name.is_none() || self.name == other.name;
         (self.domain, self.gfid) == (other.domain, other.gfid) && names
@@ -247,9 +282,13 @@ impl Lock {
 /// What a lock protects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Domain {
-    /// Contents and attributes of one inode.
+    /// The data and metadata of one inode.
     Inode,
+    /// Entries of a directory.
     Entry,
-    /// The right to heal one inode: keeps healers apart.
+    /// The right to heal one inode, so that two healers do not work on it at once.
     Heal,
+    /// Where names belong. Creating a name locks that name on its hashed subvolume, and changing a
+    /// layout locks all names on all subvolumes.
+    Layout,
 }

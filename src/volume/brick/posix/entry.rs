@@ -1,7 +1,8 @@
-//! Names: what comes into a directory, leaves it, moves.
+//! Creates, removes, renames and lists directory entries.
 
 use std::os::fd::OwnedFd;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use nix::Result;
 use nix::errno::Errno;
@@ -9,26 +10,31 @@ use nix::sys::stat::{FileStat, Mode, SFlag, fstat, mkdirat, mknodat};
 use nix::unistd::{Whence, lseek};
 
 use super::paths::DiskPath;
-use super::{PRIVATE, Store, allow};
+use super::{PRIVATE, Store, acl, allow};
 use crate::sys;
 use crate::volume::gfid::Gfid;
 use crate::volume::rpc::{Entry, Iatt, Inode, Node};
 use crate::volume::xattr::{self, Mdata, Time};
 
-/// How many bytes of a directory are read at once.
+/// The number of bytes of directory entries to read at once.
 const LISTING: usize = 1 << 15;
 
 impl Store {
-    /// Makes something new under a name. If the gfid exists already, a file gets the name as a further link and a
-    /// directory moves there: so healing can repeat what a copy missed without knowing which of the two it was.
+    /// Creates an entry. If the gfid already exists, a file gets another hard link and a directory
+    /// is moved. Self-heal can therefore replay a missed create, link or rename without knowing
+    /// which it was.
     pub fn make(&self, parent: Gfid, name: &[u8], node: &Node) -> Result<Inode> {
         let place = self.entry(parent, name)?;
+        let node = &acl::with_inherited(node, &place);
         let made = match node.mode & libc::S_IFMT {
             libc::S_IFDIR => self.make_dir(parent, name, &place, node)?,
             libc::S_IFREG => self.make_file(parent, name, &place, node)?,
             _ => self.make_other(parent, name, &place, node)?,
         };
-        self.touch_dir(parent, node.time)?;
+        // Users do not see link-to files, so creating one does not change the directory.
+        if made.linkto.is_none() {
+            self.touch_dir(parent, node.time)?;
+        }
         Ok(made)
     }
 
@@ -47,27 +53,35 @@ impl Store {
         self.describe(place, &place.stat()?, node.gfid)
     }
 
-    /// A directory is made out of sight and moved to its name when it is complete.
+    /// Creates a directory in a hidden place and renames it into place once it is complete.
     fn make_hidden(&self, parent: Gfid, name: &[u8], place: &DiskPath, node: &Node) -> Result<()> {
         let hidden = self.below(format!("{PRIVATE}/landfill/{}", node.gfid));
         allow(
             mkdirat(&hidden.dir, &hidden.name, Mode::from_bits_truncate(node.mode)),
             Errno::EEXIST,
         )?;
-        self.dress(&hidden, node, &fstat(&place.dir)?)?;
+        self.initialise(&hidden, node, &fstat(&place.dir)?)?;
         self.ensure_handle_dirs(node.gfid)?;
         self.point_handle(node.gfid, parent, name)?;
         hidden.rename(place)
     }
 
-    /// A file is made at its handle and linked to its name when it is complete.
+    /// Creates a file at its handle and links it to its name once it is complete.
     fn make_file(&self, parent: Gfid, name: &[u8], place: &DiskPath, node: &Node) -> Result<Inode> {
         let mut handle = self.handle(node.gfid);
         let is_kept = self.kept.lock().contains(&node.gfid);
         let flags = libc::O_RDWR | libc::O_CREAT | libc::O_EXCL;
         let create = |handle: &DiskPath| handle.open(flags, node.mode);
+        let linkto = node.xattrs.iter().find(|(key, _)| key == xattr::LINKTO.as_bytes());
         let opened = match if is_kept { Err(Errno::EEXIST) } else { create(&handle) } {
-            Err(Errno::EEXIST) => return self.name_again(parent, name, place, node.gfid),
+            // A handle without names was left by a crash or a heal, and must not become a link-to file.
+            Err(Errno::EEXIST)
+                if linkto.is_some() && handle.stat().is_ok_and(|s| s.st_nlink == 1) =>
+            {
+                self.drop_handle(node.gfid, false)?;
+                create(&handle)?
+            }
+            Err(Errno::EEXIST) => return self.link_existing(parent, name, place, node.gfid),
             Err(Errno::ENOENT) => {
                 handle = self.ensure_handle_dirs(node.gfid)?;
                 create(&handle)?
@@ -75,33 +89,39 @@ impl Store {
             other => other?,
         };
         let file = DiskPath { open: Some(Arc::new(opened)), ..handle };
-        let dressed = self.dress(&file, node, &fstat(&place.dir)?).and_then(|()| {
-            self.note_name(&file, parent, name)?;
+        let initialised = self.initialise(&file, node, &fstat(&place.dir)?).and_then(|()| {
+            self.record_name(&file, parent, name)?;
             file.link(place)
         });
-        if let Err(errno) = dressed {
+        if let Err(errno) = initialised {
             let _ = file.unlink();
             self.forget(node.gfid);
             return Err(errno);
         }
         self.keep_open(node.gfid, file.open.clone());
-        let linkto = node.xattrs.iter().find(|(key, _)| key == xattr::LINKTO.as_bytes());
         let linkto =
             linkto.map(|(_, v)| String::from_utf8_lossy(v).trim_end_matches('\0').to_string());
-        Ok(Inode { gfid: node.gfid, iatt: self.iatt(&file)?, linkto, ..Inode::default() })
+        let iatt = super::inode::to_iatt(&file.stat()?, Some(Mdata::at(node.time)));
+        Ok(Inode { gfid: node.gfid, iatt, linkto, ..Inode::default() })
     }
 
-    /// The file is there already: it gets one more name.
-    fn name_again(&self, parent: Gfid, name: &[u8], place: &DiskPath, gfid: Gfid) -> Result<Inode> {
+    /// Adds a hard link to a file that already exists.
+    fn link_existing(
+        &self,
+        parent: Gfid,
+        name: &[u8],
+        place: &DiskPath,
+        gfid: Gfid,
+    ) -> Result<Inode> {
         let old = self.inode(gfid)?;
         old.link(place)?;
         self.forget(gfid);
         self.restore_handle(gfid, place)?;
-        self.note_name(place, parent, name)?;
+        self.record_name(place, parent, name)?;
         self.describe(place, &place.stat()?, gfid)
     }
 
-    /// A symbolic link or a special file, made like a file.
+    /// Creates a symlink or special file in the same way as a regular file.
     fn make_other(
         &self,
         parent: Gfid,
@@ -111,21 +131,21 @@ impl Store {
     ) -> Result<Inode> {
         let mut handle = self.handle(node.gfid);
         match self.make_at(&handle, node) {
-            Err(Errno::EEXIST) => return self.name_again(parent, name, place, node.gfid),
+            Err(Errno::EEXIST) => return self.link_existing(parent, name, place, node.gfid),
             Err(Errno::ENOENT) => {
                 handle = self.ensure_handle_dirs(node.gfid)?;
                 self.make_at(&handle, node)?;
             }
             other => other?,
         }
-        let dressed = self.dress(&handle, node, &fstat(&place.dir)?);
-        let linked = dressed.and_then(|()| handle.link(place));
+        let initialised = self.initialise(&handle, node, &fstat(&place.dir)?);
+        let linked = initialised.and_then(|()| handle.link(place));
         if let Err(errno) = linked {
             let _ = handle.unlink();
             return Err(errno);
         }
         self.note_link(handle.stat()?.st_ino, node.gfid);
-        self.note_name(place, parent, name)?;
+        self.record_name(place, parent, name)?;
         self.describe(place, &place.stat()?, node.gfid)
     }
 
@@ -140,17 +160,17 @@ impl Store {
         }
     }
 
-    /// Gives something new its owner and attributes. A set-group-id directory hands its group down.
-    fn dress(&self, place: &DiskPath, node: &Node, dir: &FileStat) -> Result<()> {
+    /// Sets a new inode's owner and attributes. A setgid directory passes on its group.
+    fn initialise(&self, place: &DiskPath, node: &Node, dir: &FileStat) -> Result<()> {
         let inherits = dir.st_mode & libc::S_ISGID != 0;
         let gid = if inherits { dir.st_gid } else { node.gid };
         if (node.uid, gid) != self.owner {
             place.chown(Some(node.uid), Some(gid))?;
         }
         let kind = node.mode & libc::S_IFMT;
-        let hands_down = if inherits && kind == libc::S_IFDIR { libc::S_ISGID } else { 0 };
-        if kind != libc::S_IFLNK && (node.mode & 0o7000 != 0 || hands_down != 0) {
-            place.chmod((node.mode & 0o7777) | hands_down)?;
+        let setgid = if inherits && kind == libc::S_IFDIR { libc::S_ISGID } else { 0 };
+        if kind != libc::S_IFLNK && (node.mode & 0o7000 != 0 || setgid != 0) {
+            place.chmod((node.mode & 0o7777) | setgid)?;
         }
         self.raw_set(place, xattr::GFID, &node.gfid.0)?;
         self.raw_set(place, xattr::MDATA, &Mdata::at(node.time).encode())?;
@@ -164,7 +184,7 @@ impl Store {
         Ok(())
     }
 
-    /// Gives something that was put on the brick by hand its identity and handle.
+    /// Assigns a gfid and a handle to a file that was created directly on the brick.
     pub(super) fn adopt(
         &self,
         parent: Gfid,
@@ -173,6 +193,7 @@ impl Store {
         stat: &FileStat,
         gfid: Gfid,
     ) -> Result<()> {
+        self.forget(gfid);
         self.raw_set(place, xattr::GFID, &gfid.0)?;
         self.ensure_handle_dirs(gfid)?;
         if stat.st_mode & libc::S_IFMT == libc::S_IFDIR {
@@ -180,10 +201,10 @@ impl Store {
         }
         self.restore_handle(gfid, place)?;
         self.note_link(stat.st_ino, gfid);
-        self.note_name(place, parent, name)
+        self.record_name(place, parent, name)
     }
 
-    /// Makes sure that a file has its handle.
+    /// Creates a file's handle if it is missing.
     fn restore_handle(&self, gfid: Gfid, place: &DiskPath) -> Result<()> {
         if self.handle(gfid).stat().is_ok() {
             return Ok(());
@@ -192,7 +213,7 @@ impl Store {
         allow(place.link(&handle), Errno::EEXIST)
     }
 
-    /// Lets a directory's handle tell where it is now.
+    /// Points a directory's handle at the directory's current location.
     fn point_handle(&self, gfid: Gfid, parent: Gfid, name: &[u8]) -> Result<()> {
         let handle = self.handle(gfid);
         allow(handle.unlink(), Errno::ENOENT)?;
@@ -200,10 +221,10 @@ impl Store {
         handle.point(&Gfid::target(parent, name)[..])
     }
 
-    /// Records a name of a file at the file.
-    fn note_name(&self, place: &DiskPath, parent: Gfid, name: &[u8]) -> Result<()> {
+    /// Records one of a file's names in its `gfid2path` attributes.
+    fn record_name(&self, place: &DiskPath, parent: Gfid, name: &[u8]) -> Result<()> {
         let (key, value) = xattr::gfid2path(parent, name);
-        // A file may have more names than there is room for in its attributes; one of them is enough to find it by.
+        // A file may have more names than fit in its attributes. One is enough to find its path.
         allow(self.raw_set(place, &key, &value), Errno::ENOSPC)
     }
 
@@ -211,21 +232,29 @@ impl Store {
         let _ = sys::remove_xattr(place.of(), xattr::gfid2path(parent, name).0.as_str());
     }
 
-    /// Another name for a file; nothing happens if the name is this file already.
+    /// Adds a hard link, unless the name already refers to this file.
     pub fn link(&self, gfid: Gfid, parent: Gfid, name: &[u8], time: Time) -> Result<Inode> {
         let (old, new) = (self.inode(gfid)?, self.entry(parent, name)?);
         match new.stat() {
             Ok(stat) if self.gfid_at(&new, &stat) == Some(gfid) => {}
             Ok(_) => return Err(Errno::EEXIST),
-            Err(_) => old.link(&new)?,
+            Err(_) => {
+                // The handle is not counted, so `st_nlink` is the number of names after this link.
+                let (limit, links) = (self.max_links.load(Relaxed), old.stat()?.st_nlink);
+                if limit > 0 && links as u128 > u128::from(limit) {
+                    return Err(Errno::EMLINK);
+                }
+                old.link(&new)?;
+            }
         }
-        self.note_name(&new, parent, name)?;
+        self.record_name(&new, parent, name)?;
         self.set_times(gfid, &new, None, None, Some(time))?;
         self.touch_dir(parent, time)?;
         self.describe(&new, &new.stat()?, gfid)
     }
 
-    /// Removes a name of a file; gives the file if it was its last one, and the directory's figures. `keep`: whether somebody may have it open.
+    /// Removes one name of a file. Returns the file's gfid if that was its last name, and the
+    /// parent's attributes. `keep` means that a client may have the file open.
     pub fn unlink(
         &self,
         parent: Gfid,
@@ -252,7 +281,30 @@ impl Store {
         Ok((gone, self.dir_changed(parent, time)?))
     }
 
-    /// The last name is gone: the handle goes too, or out of sight as long as somebody has the file open.
+    /// Removes a name if it refers to `gfid`, without changing any timestamps.
+    pub(in crate::volume::brick) fn discard(
+        &self,
+        parent: Gfid,
+        name: &[u8],
+        gfid: Gfid,
+    ) -> Result<()> {
+        let found = self.entry(parent, name).and_then(|place| Ok((place.stat()?, place)));
+        let (stat, place) = match found {
+            Err(Errno::ENOENT) => return Ok(()),
+            other => other?,
+        };
+        if self.gfid_at(&place, &stat) != Some(gfid) {
+            return Ok(());
+        }
+        place.unlink()?;
+        if stat.st_nlink <= 2 {
+            return self.drop_handle(gfid, false);
+        }
+        self.drop_name(&self.handle(gfid), parent, name);
+        Ok(())
+    }
+
+    /// Removes the handle of a file with no names left, or hides it if the file may be open.
     fn drop_handle(&self, gfid: Gfid, keep: bool) -> Result<()> {
         let handle = self.handle(gfid);
         self.forget_index(gfid);
@@ -265,7 +317,7 @@ impl Store {
         allow(handle.unlink(), Errno::ENOENT)
     }
 
-    /// Nobody has an unlinked file open any more.
+    /// Deletes an unlinked file that is no longer open.
     pub fn close(&self, gfid: Gfid) -> Result<()> {
         self.forget(gfid);
         self.kept.lock().remove(&gfid);
@@ -273,7 +325,7 @@ impl Store {
         allow(kept.unlink(), Errno::ENOENT)
     }
 
-    /// Removes an empty directory; gives the parent's figures.
+    /// Removes an empty directory and returns the parent's attributes.
     pub fn rmdir(&self, parent: Gfid, name: &[u8], time: Time) -> Result<Iatt> {
         let place = self.entry(parent, name)?;
         let gfid = place.stat().ok().and_then(|stat| self.gfid_at(&place, &stat));
@@ -291,7 +343,8 @@ impl Store {
         allow(handle.unlink(), Errno::ENOENT)
     }
 
-    /// Moves a name, over what has the new one. Gives what was moved, and the file that lost its last name by that.
+    /// Renames an entry, replacing any entry with the new name. Returns the renamed inode, and the
+    /// gfid of the replaced file if it lost its last name.
     pub fn rename(
         &self,
         (parent, name): (Gfid, &[u8]),
@@ -326,7 +379,7 @@ impl Store {
             self.point_handle(gfid, to, newname)?;
         } else {
             self.drop_name(&new, parent, name);
-            self.note_name(&new, to, newname)?;
+            self.record_name(&new, to, newname)?;
         }
         self.set_times(gfid, &new, None, None, Some(time))?;
         self.touch_dir(parent, time)?;
@@ -338,7 +391,8 @@ impl Store {
         Ok((self.describe(&new, &new.stat()?, gfid)?, gone.map(|(gfid, _)| gfid)))
     }
 
-    /// Moves something that healing must take away into the hidden directory, whatever is in it.
+    /// Moves an entry that self-heal must remove, with everything below it, to the hidden
+    /// directory.
     pub fn park(&self, parent: Gfid, name: &[u8]) -> Result<()> {
         let place = self.entry(parent, name)?;
         let stat = place.stat()?;
@@ -350,23 +404,22 @@ impl Store {
             return self.point_handle(gfid, self.anonymous(), gfid.to_string().as_bytes());
         }
         self.drop_name(&parked, parent, name);
-        // A file lives on by its handle; its parked name would only be in the way.
+        // The handle keeps a file alive, so it does not need the parked name.
         parked.unlink()
     }
 
-    /// A directory's names changed.
+    /// Updates a directory's timestamps after its entries changed, and returns its attributes.
     fn dir_changed(&self, gfid: Gfid, time: Time) -> Result<Iatt> {
-        let place = self.inode(gfid)?;
-        self.changed_at(gfid, &place, time)?;
-        self.iatt(&place)
-    }
-
-    /// The same, for those who do not ask for its figures.
-    fn touch_dir(&self, gfid: Gfid, time: Time) -> Result<()> {
         self.changed_at(gfid, &self.inode(gfid)?, time)
     }
 
-    /// The next entries of a directory after a cookie, with their inodes if wanted. None: the end.
+    /// Updates a directory's timestamps after its entries changed.
+    fn touch_dir(&self, gfid: Gfid, time: Time) -> Result<()> {
+        self.dir_changed(gfid, time).map(drop)
+    }
+
+    /// Returns the entries after a cookie, with their inodes if `plus` is set. An empty list marks
+    /// the end.
     pub fn readdir(&self, gfid: Gfid, after: u64, plus: bool) -> Result<Vec<Entry>> {
         let dir = self.dir(gfid)?;
         let listed = sys::open_at(&dir, ".", libc::O_RDONLY | libc::O_DIRECTORY, 0)?;
@@ -390,12 +443,13 @@ impl Store {
         Ok(entries)
     }
 
-    fn is_private(&self, name: &[u8]) -> bool {
+    pub(super) fn is_private(&self, name: &[u8]) -> bool {
         name == PRIVATE.as_bytes() || name.starts_with(b".glusterfs-anonymous-inode-")
     }
 
     fn entry_inode(&self, dir: &Arc<OwnedFd>, name: &[u8]) -> Option<Inode> {
         let (place, stat) = self.child(dir, name).ok()?.opened().ok()?;
-        self.describe(&place, &stat, self.gfid_at(&place, &stat)?).ok()
+        let gfid = self.gfid_at(&place, &stat).filter(|gfid| !self.lacks_handle(*gfid, &stat))?;
+        self.describe(&place, &stat, gfid).ok()
     }
 }

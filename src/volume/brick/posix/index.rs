@@ -1,14 +1,14 @@
-//! Counters of what copies missed, and the indices that list who has any.
+//! The pending counters, and the indices of inodes whose counters are not zero.
 //!
-//! `indices/xattrop` lists the inodes here that blame another copy, `indices/dirty` those that are dirty. An entry is a hard
-//! link to the index's one base file, so that it costs no inode.
+//! `indices/xattrop` lists the inodes that blame another replica, and `indices/dirty` lists the
+//! dirty ones. Each entry is a hard link to the index's base file, so it uses no inode.
 
 use std::sync::atomic::Ordering::Relaxed;
 
 use nix::Result;
 use nix::errno::Errno;
 
-use super::inode::carries;
+use super::inode::supports_xattrs;
 use super::paths::DiskPath;
 use super::{PRIVATE, Store, allow};
 use crate::volume::gfid::Gfid;
@@ -19,12 +19,12 @@ const XATTROP: &str = "xattrop";
 const DIRTY: &str = "dirty";
 
 impl Store {
-    /// Adds to counters of an inode and keeps the indices true.
+    /// Adds to an inode's counters and updates the indices.
     pub fn xattrop(&self, op: &Xattrop) -> Result<()> {
         let place = self.opened(op.gfid)?;
-        let _alone = self.alone(op.gfid);
-        if !carries(&place) {
-            // What cannot be kept is not indexed either: nobody could ever take it back.
+        let _guard = self.attribute_lock(op.gfid);
+        if place.open.is_none() && !supports_xattrs(&place) {
+            // This inode cannot store counters. An index entry for it could never be cleared.
             return Ok(());
         }
         let mut sums = Vec::new();
@@ -41,7 +41,7 @@ impl Store {
         self.index_settle(op.gfid, &place, &sums)
     }
 
-    /// Takes an inode out of an index when all its counters there are zero.
+    /// Removes an inode from each index for which all its counters are zero.
     fn index_settle(&self, gfid: Gfid, place: &DiskPath, sums: &[(String, Pending)]) -> Result<()> {
         let zero = |dirty: bool| {
             let mut some = sums.iter().filter(|(k, _)| (k == xattr::DIRTY) == dirty).peekable();
@@ -56,7 +56,7 @@ impl Store {
         Ok(())
     }
 
-    /// Whether this copy accuses another one.
+    /// Returns true if this replica blames another.
     fn blames(&self, place: &DiskPath) -> bool {
         let keys = place.attributes().unwrap_or_default();
         keys.into_iter().any(|key| {
@@ -64,6 +64,25 @@ impl Store {
                 && key != xattr::DIRTY.as_bytes()
                 && place.attribute(&key).is_ok_and(|raw| !Pending::decode(&raw).is_zero())
         })
+    }
+
+    /// Indexes the root if it was marked for healing while the brick was stopped.
+    pub(super) fn index_root(&self) -> Result<()> {
+        if self.blames(&self.root_place()) { self.index_add(XATTROP, Gfid::ROOT) } else { Ok(()) }
+    }
+
+    /// Removes all blame of a brick that has left the replica set, since it will never be healed.
+    pub(in crate::volume::brick) fn forgive(&self, client_name: &str) -> Result<()> {
+        let key = format!("{}{client_name}", xattr::AFR);
+        for gfid in self.index(false)? {
+            let Ok(place) = self.inode(gfid) else { continue };
+            let _guard = self.attribute_lock(gfid);
+            allow(crate::sys::remove_xattr(place.of(), key.as_str()), Errno::ENODATA)?;
+            if !self.blames(&place) {
+                self.index_remove(XATTROP, gfid)?;
+            }
+        }
+        Ok(())
     }
 
     fn index_add(&self, index: &'static str, gfid: Gfid) -> Result<()> {
@@ -85,13 +104,13 @@ impl Store {
         }
     }
 
-    /// Links a new name to the base file of an index; `false` if the name was there.
+    /// Links a new name to an index's base file. Returns false if the name already existed.
     fn link_to_base(&self, index: &'static str, path: &str) -> Result<bool> {
         for _ in 0..3 {
             match self.below(self.base(index)?).link(&self.below(path)) {
                 Ok(()) => return Ok(true),
                 Err(Errno::EEXIST) => return Ok(false),
-                // The base is gone, or has as many links as the file system allows: a new one.
+                // The base file is missing or has reached the link limit, so create another.
                 Err(Errno::ENOENT | Errno::EMLINK) => self.bases.lock().remove(index),
                 Err(e) => return Err(e),
             };
@@ -99,7 +118,7 @@ impl Store {
         Err(Errno::EMLINK)
     }
 
-    /// The base file of an index, made if there is none.
+    /// Returns the path of an index's base file, creating the file if necessary.
     fn base(&self, index: &'static str) -> Result<String> {
         let mut bases = self.bases.lock();
         if let Some(base) = bases.get(index) {
@@ -117,20 +136,22 @@ impl Store {
         Ok(entries.iter().filter_map(|e| Gfid::parse(std::str::from_utf8(&e.name).ok()?)).collect())
     }
 
-    /// An inode is gone: it is in no index any more.
+    /// Removes a deleted inode from both indices.
     pub(super) fn forget_index(&self, gfid: Gfid) {
-        let _ = self.index_remove(XATTROP, gfid);
+        if self.blaming() > 0 {
+            let _ = self.index_remove(XATTROP, gfid);
+        }
         let _ = self.index_remove(DIRTY, gfid);
     }
 
-    /// An entry of an index whose inode does not exist goes.
+    /// Removes an inode from the indices if it no longer exists.
     pub fn drop_stale(&self, gfid: Gfid) {
         if self.inode(gfid).is_err() {
             self.forget_index(gfid);
         }
     }
 
-    /// How many inodes here blame another copy.
+    /// Returns the number of inodes that blame another replica.
     pub fn blaming(&self) -> i64 {
         self.blaming.load(Relaxed)
     }

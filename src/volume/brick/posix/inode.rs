@@ -1,4 +1,4 @@
-//! What an inode is: figures, times, identity, attributes.
+//! Reads and changes an inode's gfid, attributes, timestamps and extended attributes.
 
 use std::collections::HashMap;
 
@@ -9,22 +9,23 @@ use nix::sys::stat::{FileStat, UtimensatFlags, utimensat};
 use nix::sys::time::TimeSpec;
 
 use super::paths::DiskPath;
-use super::{PRIVATE, Store};
+use super::{PRIVATE, Store, allow};
 use crate::sys;
 use crate::volume::gfid::Gfid;
 use crate::volume::rpc::{Blob, Change, Iatt, Inode};
 use crate::volume::xattr::{self, Mdata, Pending, Time};
 
 impl Store {
-    /// Sets one attribute. What cannot carry attributes of ours goes without.
+    /// Sets one extended attribute. Does nothing for file types that cannot have `user.*`
+    /// attributes.
     pub(super) fn raw_set(&self, place: &DiskPath, key: &str, value: &[u8]) -> Result<()> {
         match place.set_attribute(key, value) {
-            Err(Errno::EPERM) if !carries(place) => Ok(()),
+            Err(Errno::EPERM) if !supports_xattrs(place) => Ok(()),
             other => other,
         }
     }
 
-    /// The identity of what is at a place; `None`: it has none yet.
+    /// Returns the gfid of the file at `place`, or `None` if it has none yet.
     pub(super) fn gfid_at(&self, place: &DiskPath, stat: &FileStat) -> Option<Gfid> {
         match place.attribute(xattr::GFID) {
             Ok(raw) => Gfid::from_slice(&raw),
@@ -32,7 +33,7 @@ impl Store {
         }
     }
 
-    /// The gfid of a symbolic link or special file, by the inode number of its handle.
+    /// Returns the gfid of a symlink or special file, found by the inode number of its handle.
     fn gfid_by_number(&self, number: u64) -> Option<Gfid> {
         let mut links = self.links.lock();
         links.get_or_insert_with(|| self.scan_links().unwrap_or_default()).get(&number).copied()
@@ -44,7 +45,7 @@ impl Store {
         }
     }
 
-    /// All handles of things that are neither file nor directory.
+    /// Maps inode numbers to gfids for all symlinks and special files.
     fn scan_links(&self) -> Result<HashMap<u64, Gfid>> {
         let below = |path: &str| -> Result<Vec<String>> {
             let names = self.list(&self.below(path))?;
@@ -54,7 +55,7 @@ impl Store {
                 .collect())
         };
         let mut found = HashMap::new();
-        // `.glusterfs/xx/yy/<gfid>`: what else lies there has longer names.
+        // Handles are at `.glusterfs/xx/yy/<gfid>`. All other entries there have longer names.
         for dir in below(PRIVATE)?.iter().filter(|x| x.len() == PRIVATE.len() + 3) {
             for handle in
                 below(dir)?.iter().map(|dir| below(dir)).collect::<Result<Vec<_>>>()?.concat()
@@ -69,14 +70,19 @@ impl Store {
         Ok(found)
     }
 
-    /// A name in a directory. Something that was put there by hand gets the identity `fresh`, and a handle; ENODATA if that is nil.
+    /// Looks up a name. A file that was created directly on the brick gets the gfid `fresh` and a
+    /// handle. If `fresh` is nil, the lookup of such a file fails with ENODATA.
     pub fn lookup(&self, parent: Gfid, name: &[u8], fresh: Gfid) -> Result<Inode> {
         let place = self
             .entry(parent, name)
             .map_err(|e| if e == Errno::EPERM { Errno::ENOENT } else { e })?;
         let (place, stat) = place.opened()?;
         match self.gfid_at(&place, &stat) {
-            Some(gfid) => self.describe(&place, &stat, gfid),
+            Some(gfid) if !self.lacks_handle(gfid, &stat) => self.describe(&place, &stat, gfid),
+            Some(gfid) => {
+                self.adopt(parent, name, &place, &stat, gfid)?;
+                self.describe(&place, &place.stat()?, gfid)
+            }
             None if fresh == Gfid::default() => Err(Errno::ENODATA),
             None => {
                 self.adopt(parent, name, &place, &stat, fresh)?;
@@ -85,22 +91,36 @@ impl Store {
         }
     }
 
+    /// Returns true if an inode has lost its handle, as happens when a brick is reused after its
+    /// `.glusterfs` directory was deleted.
+    pub(super) fn lacks_handle(&self, gfid: Gfid, stat: &FileStat) -> bool {
+        if stat.st_mode & libc::S_IFMT != libc::S_IFDIR {
+            return stat.st_nlink == 1;
+        }
+        !self.dirs.lock().contains_key(&gfid) && self.handle(gfid).stat().is_err()
+    }
+
     pub fn stat(&self, gfid: Gfid) -> Result<Inode> {
-        let (place, stat) = self.inode(gfid)?.opened()?;
+        let (mut place, mut stat) = self.opened(gfid)?.opened()?;
+        if stat.st_nlink == 0 {
+            // The cached descriptor is of a file that was deleted directly on the brick.
+            self.forget(gfid);
+            (place, stat) = self.inode(gfid)?.opened()?;
+        }
         self.describe(&place, &stat, gfid)
     }
 
-    /// Its figures alone.
+    /// Returns an inode's attributes.
     pub(super) fn iatt(&self, place: &DiskPath) -> Result<Iatt> {
-        Ok(figures(&place.stat()?, self.mdata(place)))
+        Ok(to_iatt(&place.stat()?, self.mdata(place)))
     }
 
-    /// Its times, if they are on record.
+    /// Returns an inode's stored timestamps, if it has any.
     fn mdata(&self, place: &DiskPath) -> Option<Mdata> {
         place.attribute(xattr::MDATA).ok().and_then(|raw| Mdata::decode(&raw))
     }
 
-    /// Everything about an inode that a client may need.
+    /// Returns an inode's attributes together with the volume's own metadata.
     pub(super) fn describe(&self, place: &DiskPath, stat: &FileStat, gfid: Gfid) -> Result<Inode> {
         let keys = place.attributes()?;
         let mut inode = Inode { gfid, ..Inode::default() };
@@ -111,6 +131,7 @@ impl Store {
             match rest {
                 b"glusterfs.mdata" => mdata = Mdata::decode(&value()?),
                 b"glusterfs.dht" => inode.dht = Some(value()?.into()),
+                b"glusterfs.dht.migration" => inode.migration = Some(value()?.into()),
                 b"glusterfs.dht.linkto" => {
                     inode.linkto =
                         Some(String::from_utf8_lossy(&value()?).trim_end_matches('\0').to_string());
@@ -125,7 +146,7 @@ impl Store {
                 }
             }
         }
-        inode.iatt = figures(stat, mdata);
+        inode.iatt = to_iatt(stat, mdata);
         Ok(inode)
     }
 
@@ -152,7 +173,7 @@ impl Store {
         self.iatt(&place)
     }
 
-    /// Notes times in the inode's `mdata`; `None` leaves one as it is.
+    /// Stores timestamps in the inode's `mdata`. `None` leaves a timestamp unchanged.
     pub(super) fn set_times(
         &self,
         gfid: Gfid,
@@ -164,11 +185,11 @@ impl Store {
         if atime.or(mtime).or(ctime).is_none() {
             return Ok(());
         }
-        let _alone = self.alone(gfid);
+        let _guard = self.attribute_lock(gfid);
         let mut mdata = match self.mdata(place) {
             Some(mdata) => mdata,
             None => {
-                let own = figures(&place.stat()?, None);
+                let own = to_iatt(&place.stat()?, None);
                 Mdata { ctime: own.ctime, mtime: own.mtime, atime: own.atime }
             }
         };
@@ -178,18 +199,61 @@ impl Store {
         self.raw_set(place, xattr::MDATA, &mdata.encode())
     }
 
-    /// Contents, or the names of a directory, changed at this time.
-    pub(super) fn changed_at(&self, gfid: Gfid, place: &DiskPath, time: Time) -> Result<()> {
-        self.set_times(gfid, place, None, Some(time), Some(time))
+    /// Sets mtime and ctime after a change of data or entries, and returns the new attributes.
+    pub(super) fn changed_at(&self, gfid: Gfid, place: &DiskPath, time: Time) -> Result<Iatt> {
+        let _guard = self.attribute_lock(gfid);
+        let mut iatt = self.iatt(place)?;
+        (iatt.mtime, iatt.ctime) = (time, time);
+        let mdata = Mdata { ctime: time, mtime: time, atime: iatt.atime };
+        self.raw_set(place, xattr::MDATA, &mdata.encode())?;
+        Ok(iatt)
     }
 
-    /// One attribute of an inode; ENODATA.
+    /// Sets or removes a file's migration marker. `promote` also removes its link-to attribute.
+    pub(in crate::volume::brick) fn mark(
+        &self,
+        gfid: Gfid,
+        marker: Option<&[u8]>,
+        promote: bool,
+    ) -> Result<()> {
+        let place = self.inode(gfid)?;
+        let remove = |key: &str| allow(sys::remove_xattr(place.of(), key), Errno::ENODATA);
+        if promote {
+            remove(xattr::LINKTO)?;
+        }
+        match marker {
+            Some(marker) => place.set_attribute(xattr::MIGRATION, marker),
+            None => remove(xattr::MIGRATION),
+        }
+    }
+
+    /// Returns the gfids that start with `prefix` and have a name, except those of directories.
+    pub(in crate::volume::brick) fn inventory(&self, prefix: u8) -> Result<Vec<Gfid>> {
+        let top = format!("{PRIVATE}/{prefix:02x}");
+        let dirs = match self.list(&self.below(&top)) {
+            Err(Errno::ENOENT) => return Ok(vec![]),
+            other => other?,
+        };
+        let mut found = Vec::new();
+        for dir in dirs {
+            let dir = self.below(format!("{top}/{}", String::from_utf8_lossy(&dir.name)));
+            let names = self.list(&dir)?.into_iter().map(|entry| entry.name);
+            let gfids = names.filter_map(|name| Gfid::parse(std::str::from_utf8(&name).ok()?));
+            // A directory's handle is a symlink with a single link.
+            found.extend(
+                gfids.filter(|gfid| self.handle(*gfid).stat().is_ok_and(|s| s.st_nlink > 1)),
+            );
+        }
+        Ok(found)
+    }
+
+    /// Returns one extended attribute, or ENODATA.
     pub fn getxattr(&self, gfid: Gfid, key: &[u8]) -> Result<Blob> {
         let value = self.inode(gfid)?.attribute(key);
         value.map(Bytes::from).map_err(|e| if e == Errno::EPERM { Errno::ENODATA } else { e })
     }
 
-    /// All attributes; those of the volume itself only if asked for.
+    /// Returns all extended attributes, including the volume's own if `internal` is set.
     pub fn xattrs(&self, gfid: Gfid, internal: bool) -> Result<Vec<(Blob, Blob)>> {
         let place = self.inode(gfid)?;
         let mut all = Vec::new();
@@ -209,7 +273,7 @@ impl Store {
         self.iatt(&place)
     }
 
-    /// Removes an attribute; ENODATA.
+    /// Removes an extended attribute. Fails with ENODATA if it does not exist.
     pub fn removexattr(&self, gfid: Gfid, key: &[u8]) -> Result<Iatt> {
         let place = self.inode(gfid)?;
         sys::remove_xattr(place.of(), key)?;
@@ -217,14 +281,15 @@ impl Store {
     }
 }
 
-/// Whether something may have attributes of ours: files and directories only.
-pub(super) fn carries(place: &DiskPath) -> bool {
+/// Returns true if the inode can have `user.*` attributes. Only files and directories can.
+pub(super) fn supports_xattrs(place: &DiskPath) -> bool {
     let kind = place.stat().map_or(0, |s| s.st_mode & libc::S_IFMT);
     kind == libc::S_IFREG || kind == libc::S_IFDIR
 }
 
-/// `struct stat` as the volume tells it: the handle is not counted, and times are those in `mdata`.
-pub(super) fn figures(stat: &FileStat, mdata: Option<Mdata>) -> Iatt {
+/// Converts `struct stat`. The handle is not counted as a link, and `mdata` overrides the
+/// timestamps.
+pub(super) fn to_iatt(stat: &FileStat, mdata: Option<Mdata>) -> Iatt {
     let time = |sec, nsec: i64| Time { sec, nsec: u32::try_from(nsec).unwrap_or_default() };
     let own = || Mdata {
         ctime: time(stat.st_ctime, stat.st_ctime_nsec),

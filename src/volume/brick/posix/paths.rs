@@ -1,4 +1,4 @@
-//! From gfids and names to places on the disk.
+//! Resolves gfids and names to locations on disk.
 
 use std::ffi::OsStr;
 use std::os::fd::{AsFd, OwnedFd};
@@ -17,13 +17,13 @@ use crate::sys::{self, Of};
 use crate::volume::gfid::Gfid;
 use crate::volume::xattr;
 
-/// A place on the disk: a name in an open directory.
+/// A location on disk: a name in an open directory.
 #[derive(Debug, Clone)]
 pub(super) struct DiskPath {
     pub dir: Arc<OwnedFd>,
-    /// The name in the directory; `.` for itself.
+    /// The name in the directory, or `.` for the directory itself.
     pub name: PathBuf,
-    /// The same, open: faster than the name, and right even if it has no name any more.
+    /// An open descriptor for the file. It is faster than the name and still works after an unlink.
     pub open: Option<Arc<OwnedFd>>,
 }
 
@@ -39,7 +39,8 @@ impl DiskPath {
         sys::open_at(&self.dir, &self.name, flags, mode)
     }
 
-    /// The same with its file open, if it is one that may be opened: its attributes cost a fraction of what they cost by path.
+    /// Opens a regular file if possible, because reading attributes by descriptor is much faster
+    /// than by path. Also returns the file's `stat`.
     pub fn opened(self) -> Result<(Self, FileStat)> {
         let stat = self.stat()?;
         if self.open.is_some() || stat.st_mode & libc::S_IFMT != libc::S_IFREG {
@@ -58,7 +59,7 @@ impl DiskPath {
         linkat(&self.dir, &self.name, &to.dir, &to.name, AtFlags::empty())
     }
 
-    /// Makes it a symbolic link.
+    /// Creates a symlink at this location.
     pub fn point<P: ?Sized + NixPath>(&self, target: &P) -> Result<()> {
         symlinkat(target, &self.dir, &self.name)
     }
@@ -95,7 +96,7 @@ impl DiskPath {
         }
     }
 
-    /// What has its attributes.
+    /// Returns the target for extended attribute calls.
     pub fn of(&self) -> Of<'_> {
         self.open
             .as_ref()
@@ -116,7 +117,7 @@ impl DiskPath {
 }
 
 impl Store {
-    /// A name in an open directory.
+    /// Returns the location of a name in an open directory.
     pub(super) fn child(&self, dir: &Arc<OwnedFd>, name: &[u8]) -> Result<DiskPath> {
         if name.is_empty() || name.contains(&b'/') {
             return Err(Errno::EINVAL);
@@ -124,12 +125,12 @@ impl Store {
         Ok(DiskPath { dir: dir.clone(), name: PathBuf::from(OsStr::from_bytes(name)), open: None })
     }
 
-    /// An open directory itself.
+    /// Returns the location of an open directory itself.
     fn itself(&self, dir: Arc<OwnedFd>) -> DiskPath {
         DiskPath { open: Some(dir.clone()), dir, name: ".".into() }
     }
 
-    /// A path relative to the brick's root.
+    /// Returns the location of a path relative to the brick's root.
     pub(super) fn below(&self, path: impl Into<PathBuf>) -> DiskPath {
         DiskPath { dir: self.root_fd.clone(), name: path.into(), open: None }
     }
@@ -142,16 +143,15 @@ impl Store {
         DiskPath { dir: self.root_fd.clone(), name: ".".into(), open: Some(self.root_fd.clone()) }
     }
 
-    /// A name in the directory with this gfid.
+    /// Returns the location of a name in the directory with this gfid.
     pub(super) fn entry(&self, parent: Gfid, name: &[u8]) -> Result<DiskPath> {
-        let hidden = name == PRIVATE.as_bytes() || name == self.anonymous_name().as_bytes();
-        if parent == Gfid::ROOT && hidden {
+        if parent == Gfid::ROOT && self.is_private(name) {
             return Err(Errno::EPERM);
         }
         self.child(&self.dir(parent)?, name)
     }
 
-    /// The inode with this gfid, wherever it is named; ENOENT.
+    /// Returns the location of the inode with this gfid, or ENOENT.
     pub(super) fn inode(&self, gfid: Gfid) -> Result<DiskPath> {
         if gfid == Gfid::ROOT {
             return Ok(self.root_place());
@@ -172,7 +172,8 @@ impl Store {
         }
     }
 
-    /// The inode with this gfid, open if it is open already; for its figures and attributes only, as it may have no name.
+    /// Like `inode`, but reuses a cached descriptor. The result may have no name, so use it only
+    /// for attributes.
     pub(super) fn opened(&self, gfid: Gfid) -> Result<DiskPath> {
         match self.files.lock().get(&gfid).cloned() {
             Some(file) => Ok(DiskPath { open: Some(file), ..self.below("") }),
@@ -180,7 +181,7 @@ impl Store {
         }
     }
 
-    /// Parent and name of a directory, as its handle tells.
+    /// Returns the parent and name stored in a directory's handle.
     pub(super) fn dir_target(&self, gfid: Gfid) -> Result<(Gfid, Vec<u8>)> {
         let target = self.handle(gfid).target()?;
         Gfid::from_target(&target)
@@ -188,7 +189,7 @@ impl Store {
             .ok_or(Errno::ENOTDIR)
     }
 
-    /// The open directory with this gfid; ENOENT, ENOTDIR.
+    /// Opens the directory with this gfid. Fails with ENOENT or ENOTDIR.
     pub(super) fn dir(&self, gfid: Gfid) -> Result<Arc<OwnedFd>> {
         if gfid == Gfid::ROOT {
             return Ok(self.root_fd.clone());
@@ -214,7 +215,7 @@ impl Store {
         Ok(dir)
     }
 
-    /// The open file with this gfid, for reading and writing.
+    /// Opens the file with this gfid for reading and writing.
     pub(super) fn file(&self, gfid: Gfid) -> Result<Arc<OwnedFd>> {
         if let Some(file) = self.files.lock().get(&gfid) {
             return Ok(file.clone());
@@ -225,11 +226,13 @@ impl Store {
         let read_only = || place.open(libc::O_RDONLY | flags, 0);
         let file =
             Arc::new(opened.or_else(|e| if e == Errno::EACCES { read_only() } else { Err(e) })?);
-        self.keep_open(gfid, Some(file.clone()));
+        if fstat(&file)?.st_mode & libc::S_IFMT == libc::S_IFREG {
+            self.keep_open(gfid, Some(file.clone()));
+        }
         Ok(file)
     }
 
-    /// Keeps a file open for the next who needs it.
+    /// Caches a file's descriptor.
     pub(super) fn keep_open(&self, gfid: Gfid, file: Option<Arc<OwnedFd>>) {
         let mut files = self.files.lock();
         if files.len() >= OPEN {
@@ -238,25 +241,25 @@ impl Store {
         files.extend(file.map(|file| (gfid, file)));
     }
 
-    /// The inode is gone or elsewhere: what was open is open no more.
+    /// Closes the cached descriptors of an inode that was deleted or moved.
     pub(super) fn forget(&self, gfid: Gfid) {
         self.dirs.lock().remove(&gfid);
         self.files.lock().remove(&gfid);
     }
 
-    /// Makes `.glusterfs/xx/yy`; gives where the handle is then.
+    /// Creates `.glusterfs/xx/yy` and returns the location of the handle in it.
     pub(super) fn ensure_handle_dirs(&self, gfid: Gfid) -> Result<DiskPath> {
         self.ensure_dir(&format!("{PRIVATE}/{:02x}", gfid.0[0]), 0o700)?;
         self.ensure_dir(&format!("{PRIVATE}/{:02x}/{:02x}", gfid.0[0], gfid.0[1]), 0o700)?;
         Ok(self.handle(gfid))
     }
 
-    /// Makes a directory below the brick's root, unless it is there.
+    /// Creates a directory below the brick's root if it does not exist.
     pub(super) fn ensure_dir(&self, path: &str, mode: u32) -> Result<()> {
         allow(mkdirat(&self.root_fd, path, Mode::from_bits_truncate(mode)), Errno::EEXIST)
     }
 
-    /// Removes everything in a directory below the brick's root (files and empty directories).
+    /// Removes the files and empty directories in a directory below the brick's root.
     pub(super) fn empty_dir(&self, path: &str) -> Result<()> {
         for entry in self.list(&self.below(path))? {
             let place = self.below(format!("{path}/{}", String::from_utf8_lossy(&entry.name)));
@@ -276,7 +279,7 @@ impl Store {
         }
     }
 
-    /// A path of an inode from the volume's root; ENOENT if it has none that is known.
+    /// Returns a path of an inode relative to the volume's root, or ENOENT if none is known.
     pub fn path_of(&self, gfid: Gfid) -> Result<Vec<u8>> {
         if gfid == Gfid::ROOT {
             return Ok(b"/".to_vec());
@@ -295,14 +298,12 @@ impl Store {
         Ok(path)
     }
 
-    /// One of the names of a file, as its `gfid2path` attributes tell.
+    /// Returns one of a file's names from its `gfid2path` attributes.
     fn name_of(&self, place: &DiskPath) -> Result<(Gfid, Vec<u8>)> {
         for key in place.attributes()?.iter().filter(|k| k.starts_with(xattr::GFID2PATH.as_bytes()))
         {
             let value = place.attribute(key.clone())?;
-            let parent =
-                value.get(..36).and_then(|p| std::str::from_utf8(p).ok()).and_then(Gfid::parse);
-            if let (Some(parent), Some(name)) = (parent, value.get(37..)) {
+            if let Some((parent, name)) = xattr::parse_gfid2path(key, &value) {
                 return Ok((parent, name.to_vec()));
             }
         }
@@ -310,7 +311,7 @@ impl Store {
     }
 }
 
-/// The handle of a directory is a symbolic link of its own; that of a symbolic link is a second link to it.
+/// A directory's handle is a symlink with one link. A symlink's handle is a second link to it.
 fn is_dir_handle(stat: &FileStat) -> bool {
     stat.st_mode & libc::S_IFMT == libc::S_IFLNK && stat.st_nlink == 1
 }

@@ -1,7 +1,7 @@
-//! Locks: of two clients that change the same, one waits until the other is done, so that all copies see the changes in one order.
+//! Locks, which make all replicas see conflicting changes in the same order.
 //!
-//! What is changed is locked on every brick that is up, and given back after each change. A brick gives a lock to a client as a
-//! whole; within the client, changes that meet wait for each other here.
+//! A change locks its inode or directory entry on every brick that is up, and unlocks afterwards.
+//! A brick grants a lock to the whole client, so threads of one client exclude each other here.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::volume::gfid::Gfid;
 use crate::volume::replicate::Kids;
 use crate::volume::rpc::{Blob, Domain, Fop, Inode, Lock, Reply};
 
-/// What this client locks on one replica set.
+/// The locks that this client's threads hold on one replica set.
 #[derive(Debug, Default)]
 pub struct Locks {
     state: Mutex<State>,
@@ -24,154 +24,169 @@ pub struct Locks {
 #[derive(Debug, Default)]
 struct State {
     taken: Vec<Lock>,
-    /// Nobody new gets any.
+    /// While true, no new locks are granted.
     paused: bool,
 }
 
-/// Locks that are held; they are given back when this is dropped.
+/// Locks that are held until this value is dropped.
 pub struct Held<'a> {
-    set: &'a Set,
-    locks: Vec<Lock>,
-    /// The bricks that gave them, each with the number of the connection on which they hold.
-    on: Vec<(usize, u64)>,
-    /// What each copy of a locked inode says of itself; empty while any copy may be believed.
+    pub(super) set: &'a Set,
+    pub(super) locks: Vec<Lock>,
+    /// The bricks that granted the locks, each with the number of the connection that holds them.
+    pub(super) on: Vec<(usize, u64)>,
+    /// For each lock, the replicas of its inode at the time of locking.
     pub copies: Vec<Vec<Option<Inode>>>,
-    /// What these bricks are told with the unlocking.
+    /// The post-op, and the bricks that receive it together with the unlock.
     pub last_word: (Kids, Vec<Fop>),
+    /// True if the locks were taken under a lease, so no other client can be waiting for them.
+    pub(super) is_leased: bool,
 }
 
 impl Held<'_> {
-    /// The bricks that gave the locks.
+    /// Returns the bricks that granted the locks.
     pub fn kids(&self) -> Kids {
         self.on.iter().map(|(kid, _)| *kid).collect()
     }
 
-    /// What is locked, or has locked names.
+    /// Returns the locked inodes, or the directories of the locked entries.
     pub fn gfids(&self) -> impl Iterator<Item = Gfid> {
         self.locks.iter().map(|lock| lock.gfid)
     }
 
-    /// The same for each of these bricks, as long as the locks hold there. One place a brick of the set.
+    /// Sends the same fops to these bricks, over the connections that hold the locks. Returns one
+    /// item per brick of the set.
     pub fn ask(&self, kids: Kids, fops: &[Fop], payload: &bytes::Bytes) -> Vec<Option<Answer>> {
-        let on: Vec<_> = self.on.iter().filter(|(kid, _)| kids.has(*kid)).collect();
-        let calls = on
-            .iter()
-            .map(|(kid, epoch)| Call { kid: *kid, epoch: *epoch, fops: fops.to_vec() })
-            .collect();
+        let calls = self.calls(kids, fops);
+        let asked: Vec<usize> = calls.iter().map(|call| call.kid).collect();
         let mut answers = vec![None; self.set.shape.count()];
-        for ((kid, _), answer) in on.iter().zip(self.set.wire.exchange(calls, payload)) {
-            answers[*kid] = Some(answer);
+        for (kid, answer) in asked.into_iter().zip(self.set.wire.exchange(calls, payload)) {
+            answers[kid] = Some(answer);
         }
         answers
+    }
+
+    pub(super) fn calls(&self, kids: Kids, fops: &[Fop]) -> Vec<Call> {
+        let on = self.on.iter().filter(|(kid, _)| kids.has(*kid));
+        on.map(|(kid, epoch)| Call { kid: *kid, epoch: *epoch, fops: fops.to_vec() }).collect()
+    }
+
+    fn unlocks(&self) -> impl Iterator<Item = Fop> {
+        self.locks.iter().map(|lock| Fop::Unlock { lock: lock.clone() })
     }
 }
 
 impl Drop for Held<'_> {
     fn drop(&mut self) {
-        let (kids, words) = &self.last_word;
-        let unlock = || self.locks.iter().map(|lock| Fop::Unlock { lock: lock.clone() });
+        let (kids, post_op) = &self.last_word;
         let call = |(kid, epoch): &(usize, u64)| {
-            let words = words.iter().filter(|_| kids.has(*kid)).cloned();
-            Call { kid: *kid, epoch: *epoch, fops: words.chain(unlock()).collect() }
+            let post_op = post_op.iter().filter(|_| kids.has(*kid)).cloned();
+            Call { kid: *kid, epoch: *epoch, fops: post_op.chain(self.unlocks()).collect() }
         };
-        // Each brick carries out what it is sent in the order of sending: who locks next need not wait for this.
-        self.set.wire.post(self.on.iter().map(call).collect());
+        // A brick runs requests in order, so this client's next lock need not wait for an answer.
+        let calls = self.on.iter().map(call).collect();
+        if self.is_leased {
+            self.set.wire.post_later(calls)
+        } else {
+            self.set.wire.post(calls)
+        }
         self.set.locks.state.lock().taken.retain(|lock| !self.locks.contains(lock));
         self.set.locks.changed.notify_all();
     }
 }
 
 impl Set {
-    /// Locks on every brick that is up: all at once, and if somebody is in the way, one after the other in the order of the
-    /// bricks, so that two clients never wait for each other. Several locks are given in their order.
+    /// Takes the locks, in the given order, on every brick that is up.
+    ///
+    /// It first tries all bricks in parallel. On a conflict it waits for one brick after the other,
+    /// in a fixed order, so that two clients cannot deadlock.
     ///
     /// # Errors
-    /// ENOTCONN without enough bricks.
+    /// ENOTCONN without quorum, or ESTALE if a new volume definition has replaced this set.
     pub fn lock(&self, locks: Vec<Lock>) -> Result<Held<'_>, i32> {
-        let mut state = self.locks.state.lock();
-        let meets = |state: &State| {
-            state.taken.iter().any(|taken| locks.iter().any(|lock| lock.meets(taken)))
-        };
-        self.locks.changed.wait_while(&mut state, |state| state.paused || meets(state));
-        state.taken.extend(locks.iter().cloned());
-        drop(state);
-        let mut held =
-            Held { set: self, locks, on: vec![], copies: vec![], last_word: <_>::default() };
+        let mut held = self.reserve(locks);
         self.take(&mut held);
-        if self.shape.suffices(held.kids()) { Ok(held) } else { Err(libc::ENOTCONN) }
+        match self.shape.suffices(held.kids()) {
+            _ if self.is_retired() => Err(libc::ESTALE),
+            true => Ok(held),
+            false => Err(libc::ENOTCONN),
+        }
     }
 
+    /// Takes the locks among this client's threads only.
+    pub(super) fn reserve(&self, locks: Vec<Lock>) -> Held<'_> {
+        let mut state = self.locks.state.lock();
+        let conflicts = |state: &State| {
+            state.taken.iter().any(|taken| locks.iter().any(|lock| lock.meets(taken)))
+        };
+        self.locks.changed.wait_while(&mut state, |state| state.paused || conflicts(state));
+        state.taken.extend(locks.iter().cloned());
+        let last_word = <_>::default();
+        Held { set: self, locks, on: vec![], copies: vec![], last_word, is_leased: false }
+    }
+
+    /// Takes the locks on the bricks, and fetches the locked inodes in the same requests.
     fn take(&self, held: &mut Held) {
         if self.shape.count() > 1 {
-            let note =
-                if held.locks[0].domain == Domain::Entry { "way-entrylk" } else { "way-inodelk" };
-            trace::step("afr", note, Vec::new);
+            let is_inode = held.locks[0].domain == Domain::Inode;
+            trace::step("afr", if is_inode { "way-inodelk" } else { "way-entrylk" }, Vec::new);
         }
         let epochs = self.wire.epochs();
         let up: Vec<usize> = (0..epochs.len()).filter(|kid| epochs[*kid] > 0).collect();
-        // As long as any copy may be believed, they have nothing to say.
-        let doubted = self.shape.count() > 1 && !self.wire.may_cache();
-        let ask = |kid: usize, wait: bool| {
-            let locks = held.locks.iter().map(|lock| Fop::Lock { lock: lock.clone(), wait });
-            let stats = held.gfids().filter(|_| doubted).map(|gfid| Fop::Stat { gfid });
-            Call { kid, epoch: epochs[kid], fops: locks.chain(stats).collect() }
+        let to_all = |fops: Vec<Fop>| -> Vec<Call> {
+            up.iter()
+                .map(|kid| Call { kid: *kid, epoch: epochs[*kid], fops: fops.clone() })
+                .collect()
         };
-        let all = |wait| up.iter().map(|kid| ask(*kid, wait)).collect::<Vec<_>>();
-        let mut answers = self.wire.exchange(all(false), &<_>::default());
+        let request = |wait: bool| {
+            let locks = held.locks.iter().map(|lock| Fop::Lock { lock: lock.clone(), wait });
+            to_all(locks.chain(held.gfids().map(|gfid| Fop::Stat { gfid })).collect())
+        };
+        let mut answers = self.wire.exchange(request(false), &<_>::default());
         if answers.iter().any(|answer| answer.results.contains(&Err(libc::EAGAIN))) {
-            let unlock = |lock: &Lock| Fop::Unlock { lock: lock.clone() };
-            let back = |kid: &usize| Call {
-                kid: *kid,
-                epoch: epochs[*kid],
-                fops: held.locks.iter().map(unlock).collect(),
-            };
-            self.wire.post(up.iter().map(back).collect());
-            answers = all(true)
-                .into_iter()
-                .flat_map(|call| self.wire.exchange(vec![call], &<_>::default()))
-                .collect();
+            self.wire.post(to_all(held.unlocks().collect()));
+            let in_turn = |call| self.wire.exchange(vec![call], &<_>::default());
+            answers = request(true).into_iter().flat_map(in_turn).collect();
         }
         let count = held.locks.len();
-        let mut copies = vec![vec![None; epochs.len()]; if doubted { count } else { 0 }];
+        held.copies = vec![vec![None; epochs.len()]; count];
         for (kid, answer) in up.into_iter().zip(answers) {
             if answer.results.iter().take(count).filter(|result| result.is_ok()).count() < count {
                 continue;
             }
             held.on.push((kid, epochs[kid]));
-            for (copies, told) in copies.iter_mut().zip(&answer.results[count..]) {
-                if let Ok(Reply::Inode(inode)) = told {
-                    copies[kid] = Some((**inode).clone());
-                }
+            for (copies, result) in
+                held.copies.iter_mut().zip(answer.results.into_iter().skip(count))
+            {
+                copies[kid] = result.and_then(Reply::inode).ok();
             }
         }
-        held.copies = copies;
     }
 
-    /// Lets no change begin until [`Set::resume`], and waits until those that are under way have ended (or for so long).
+    /// Blocks new changes until [`Set::resume`], and waits up to `patience` for running ones.
     pub fn pause(&self, patience: Duration) {
         let mut state = self.locks.state.lock();
         state.paused = true;
         self.locks.changed.wait_while_for(&mut state, |state| !state.taken.is_empty(), patience);
     }
 
-    /// Lets changes begin again.
+    /// Allows changes again.
     pub fn resume(&self) {
         self.locks.state.lock().paused = false;
         self.locks.changed.notify_all();
     }
 }
 
-/// The lock on an inode's contents and attributes.
+/// Returns the lock on an inode's data and metadata.
 pub fn inode(gfid: Gfid) -> Lock {
     Lock { domain: Domain::Inode, gfid, name: None }
 }
 
-/// The lock on all names of a directory.
+/// Returns the lock on all entries of a directory.
 pub fn names(gfid: Gfid) -> Lock {
     Lock { domain: Domain::Entry, gfid, name: None }
 }
 
-/// The lock on one of them.
+/// Returns the lock on one entry of a directory.
 pub fn name(gfid: Gfid, name: &Blob) -> Lock {
     Lock { name: Some(name.clone()), ..names(gfid) }
 }

@@ -1,4 +1,4 @@
-//! Looking: which inode has a name, and which of its copies may be believed.
+//! Looks up names and inodes, and decides which replicas to trust.
 
 use bytes::Bytes;
 
@@ -8,58 +8,79 @@ use crate::volume::replicate::{Blames, Kids};
 use crate::volume::rpc::{Fop, Inode, Reply, Room};
 use crate::volume::xattr::Kind;
 
+/// Each brick's answer about one inode or name.
+type Copies = [Result<Inode, i32>];
+
 impl Set {
-    /// Which inode has a name, with the figures of a copy that nobody accuses.
+    /// Looks up a name, and returns the attributes of a good replica.
     ///
     /// # Errors
-    /// ENOENT; ENOTCONN without enough copies to say; EIO if copies have different files under the name, or when nobody can say
-    /// which attributes are right.
+    /// ENOENT, ENOTCONN without quorum, or EIO in a gfid or metadata split-brain.
     pub fn lookup(&self, parent: Gfid, name: &Bytes) -> Result<Inode, i32> {
+        if let Some(cached) = self.cached_entry(parent, name) {
+            return cached;
+        }
+        let fill = self.start_fill();
+        let found = self.lookup_on_bricks(parent, name)?;
+        fill.inode(parent, &found);
+        Ok(found)
+    }
+
+    fn lookup_on_bricks(&self, parent: Gfid, name: &Bytes) -> Result<Inode, i32> {
         let up = self.ready()?;
         let copies = self.ask_name(up, parent, name);
-        let absent: Kids = copies
-            .iter()
-            .enumerate()
-            .filter(|(_, c)| matches!(c, Err(libc::ENOENT)))
-            .map(|(i, _)| i)
-            .collect();
-        let present: Vec<Option<&Inode>> = copies.iter().map(|c| c.as_ref().ok()).collect();
-        let has: Kids =
-            present.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
-        if has.is_empty() {
-            return Err(self.nowhere(&copies, absent));
+        let mut identities = copies.iter().flatten().map(|copy| (copy.gfid, copy.iatt.kind()));
+        let Some(first) = identities.next() else { return Err(self.nowhere(&copies)) };
+        let agree = identities.all(|other| other == first);
+        if agree && absent(&copies).is_empty() {
+            return self.combine(&present(&copies), Kids::NONE);
         }
-        let mut all = present.iter().flatten();
-        let first = all.next().map(|i| (i.gfid, i.iatt.kind()));
-        let agree = all.all(|i| Some((i.gfid, i.iatt.kind())) == first);
-        if !absent.is_empty() || !agree {
-            return self.disputed(parent, name, up, &copies, absent, agree);
-        }
-        self.weigh(&present)
+        self.resolve_disagreement(parent, name, up, &copies, agree)
     }
 
+    /// Returns an inode's attributes from a good replica.
     pub fn stat(&self, gfid: Gfid) -> Result<Inode, i32> {
-        let up = self.ready()?;
-        // One is enough while any may be believed.
-        let one = self.preferred(gfid, up).filter(|_| self.wire.may_cache()).map(Kids::one);
-        let mut copies = self.ask_inode(one.unwrap_or(up), &Fop::Stat { gfid });
-        if one.is_some() && copies.iter().all(Result::is_err) {
-            copies = self.ask_inode(up, &Fop::Stat { gfid });
+        if let Some(cached) = self.cached_inode(gfid) {
+            return Ok(cached);
         }
-        let present: Vec<Option<&Inode>> = copies.iter().map(|c| c.as_ref().ok()).collect();
-        if present.iter().flatten().next().is_none() {
-            let absent = copies
-                .iter()
-                .enumerate()
-                .filter(|(_, c)| matches!(c, Err(libc::ENOENT)))
-                .map(|(i, _)| i);
-            return Err(self.nowhere(&copies, absent.collect()));
+        let (up, fill, stat) = (self.ready()?, self.start_fill(), Fop::Stat { gfid });
+        // Under a lease every replica is good, so one is enough.
+        if let Some(kid) = self.preferred(gfid, up).filter(|_| self.wire.may_cache())
+            && let Ok(found) = self.ask_inode(Kids::one(kid), &stat).swap_remove(kid)
+            && found.is_usable()
+        {
+            fill.inode(gfid, &found);
+            return Ok(found);
         }
-        self.weigh(&present)
+        let mut copies = self.ask_inode(up, &stat);
+        if self.shape.suffices(absent(&copies)) && copies.iter().any(Result::is_ok) {
+            self.look_up_path(gfid);
+            copies = self.ask_inode(up, &stat);
+        }
+        if copies.iter().all(Result::is_err) {
+            return Err(self.nowhere(&copies));
+        }
+        self.combine(&present(&copies), absent(&copies))
     }
 
-    /// What these bricks have under a name. What somebody put on a brick by hand has no identity: it gets that of the other
-    /// copies, else a new one.
+    /// Looks up each component of the path of an inode that most replicas lack. That removes the
+    /// inode if it was deleted, and creates it on new bricks if it was not.
+    fn look_up_path(&self, gfid: Gfid) {
+        let Some(path) = self.path_of(gfid) else { return };
+        let mut names = path.split(|byte| *byte == b'/').filter(|name| !name.is_empty());
+        let _ = names.try_fold(Gfid::ROOT, |dir, name| {
+            self.lookup_on_bricks(dir, &Bytes::copy_from_slice(name)).map(|found| found.gfid)
+        });
+    }
+
+    /// Returns a path of an inode from any brick that knows one.
+    pub(crate) fn path_of(&self, gfid: Gfid) -> Option<Bytes> {
+        let answers = self.wire.ask(self.wire.up(), &[Fop::Path { gfid }]);
+        answers.iter().find_map(|(_, answer)| answer.last().ok()?.clone().bytes().ok())
+    }
+
+    /// Looks up a name on each of these bricks. A file that was created directly on a brick gets
+    /// the gfid of the other replicas, or a new one.
     pub fn ask_name(&self, kids: Kids, parent: Gfid, name: &Bytes) -> Vec<Result<Inode, i32>> {
         let ask = |fresh| self.ask_inode(kids, &Fop::Lookup { parent, name: name.clone(), fresh });
         let found = ask(Gfid::default());
@@ -70,7 +91,7 @@ impl Set {
         ask(known.unwrap_or_else(Gfid::random))
     }
 
-    /// Asks these bricks; one place a brick of the set.
+    /// Sends these bricks a fop that returns an inode. The result has one item per brick of the set.
     pub fn ask_inode(&self, kids: Kids, fop: &Fop) -> Vec<Result<Inode, i32>> {
         let mut copies = vec![Err(libc::ENOTCONN); self.shape.count()];
         for (kid, answer) in self.wire.ask(kids, std::slice::from_ref(fop)) {
@@ -83,7 +104,8 @@ impl Set {
         copies
     }
 
-    /// Which inode has a name as far as all copies that are there agree on it, although they may dispute its attributes.
+    /// Returns the inode under a name if all replicas agree on its gfid and type, even if its
+    /// metadata is in split-brain.
     pub fn identity(&self, parent: Gfid, name: &Bytes) -> Option<Inode> {
         let copies = self.ask_name(self.ready().ok()?, parent, name);
         let mut there = copies.iter().filter_map(|copy| copy.as_ref().ok());
@@ -92,124 +114,192 @@ impl Set {
         there.all(same).then(|| first.clone())
     }
 
-    /// An inode as any copy has it that is there.
+    /// Returns an inode from any replica that has it.
     pub fn any_copy(&self, gfid: Gfid) -> Option<Inode> {
         self.ask_inode(self.ready().ok()?, &Fop::Stat { gfid }).into_iter().find_map(Result::ok)
     }
 
-    /// No copy has it: ENOENT if enough say so.
-    fn nowhere(&self, copies: &[Result<Inode, i32>], absent: Kids) -> i32 {
-        if self.shape.suffices(absent) {
+    /// Returns the error for an inode that no replica returned: ENOENT if a quorum lacks it.
+    fn nowhere(&self, copies: &Copies) -> i32 {
+        if self.shape.suffices(absent(copies)) {
             return libc::ENOENT;
         }
-        let other = copies
-            .iter()
-            .filter_map(|c| c.as_ref().err())
-            .find(|e| !matches!(**e, libc::ENOENT | libc::ENOTCONN));
-        other.copied().unwrap_or(libc::ENOTCONN)
+        let mut errors = copies.iter().filter_map(|copy| copy.as_ref().err().copied());
+        errors
+            .find(|errno| !matches!(*errno, libc::ENOENT | libc::ENOTCONN))
+            .unwrap_or(libc::ENOTCONN)
     }
 
-    /// Copies disagree whether, or which, file has the name: the directory's own blame decides, else healing the name does.
-    fn disputed(
+    /// Handles replicas that disagree on whether a name exists or on its gfid. The parent's pending
+    /// counters decide, and the name is healed if all bricks are up.
+    fn resolve_disagreement(
         &self,
         parent: Gfid,
         name: &Bytes,
         up: Kids,
-        copies: &[Result<Inode, i32>],
-        absent: Kids,
+        copies: &Copies,
         agree: bool,
     ) -> Result<Inode, i32> {
+        let heal = || {
+            up == self.shape.all() && crate::volume::client::heal::name(self, parent, name).is_ok()
+        };
+        let lacking = absent(copies);
         let dirs = self.ask_inode(up, &Fop::Stat { gfid: parent });
-        let blames = Blames::new(&self.shape, dirs.iter().map(|c| c.as_ref().ok()));
+        let blames = Blames::new(&self.shape, present(&dirs));
         let sources = blames.sources(Kind::Entry);
-        let split = sources.is_empty() || blames.accused(Kind::Entry).is_empty();
-        if !split && (sources - absent).is_empty() && self.shape.suffices(absent | (up - sources)) {
-            if up == self.shape.all() {
-                // What is left of it is taken out of sight; if that fails, the heal of the directory does it.
-                let _ = crate::volume::client::heal::name(self, parent, name);
-            }
+        let has_verdict = !sources.is_empty() && !blames.accused(Kind::Entry).is_empty();
+        let answered = blames.present() | absent(&dirs);
+        if has_verdict && (sources - lacking).is_empty() && self.shape.suffices(answered) {
+            // Remove the stale entry. If that fails, the directory's heal removes it later.
+            heal();
             return Err(libc::ENOENT);
         }
-        let trusted = |i: usize| split || sources.has(i);
-        let mut identities: Vec<Gfid> = copies
-            .iter()
-            .enumerate()
-            .filter(|(i, _)| trusted(*i))
-            .filter_map(|(_, c)| c.as_ref().ok().map(|c| c.gfid))
-            .collect();
-        identities.dedup();
-        if !agree && identities.len() != 1 {
+        let trusted = if has_verdict { sources } else { self.shape.all() };
+        let mut gfids: Vec<Gfid> =
+            trusted.iter().filter_map(|kid| Some(copies[kid].as_ref().ok()?.gfid)).collect();
+        gfids.dedup();
+        let is_split = !agree && gfids.len() != 1;
+        // Healing waits for the name's lock, so it also resolves a rename that is in progress.
+        if heal() {
+            let healed = self.ask_name(up, parent, name);
+            if healed.iter().all(Result::is_err) {
+                return Err(self.nowhere(&healed));
+            }
+            return self.combine(&present(&healed), absent(&healed));
+        }
+        if is_split {
             return Err(libc::EIO);
         }
-        if up == self.shape.all() && crate::volume::client::heal::name(self, parent, name).is_ok() {
-            let copies = self.ask_name(up, parent, name);
-            let present: Vec<Option<&Inode>> = copies.iter().map(|c| c.as_ref().ok()).collect();
-            if present.iter().flatten().next().is_none() {
-                return Err(libc::ENOENT);
+        let is_trusted = |copy: &&Inode| gfids.first().is_none_or(|gfid| *gfid == copy.gfid);
+        let matching: Vec<_> =
+            copies.iter().map(|copy| copy.as_ref().ok().filter(is_trusted)).collect();
+        match self.combine(&matching, Kids::NONE) {
+            Err(libc::ENOTCONN) if !has_verdict && self.shape.suffices(lacking) => {
+                Err(libc::ENOENT)
             }
-            return self.weigh(&present);
+            other => other,
         }
-        let same = |c: &Inode| identities.first().is_none_or(|g| *g == c.gfid);
-        let present: Vec<Option<&Inode>> =
-            copies.iter().map(|c| c.as_ref().ok().filter(|c| same(c))).collect();
-        let has: Kids =
-            present.iter().enumerate().filter(|(_, c)| c.is_some()).map(|(i, _)| i).collect();
-        if self.shape.suffices(has) {
-            return self.weigh(&present);
+    }
+
+    /// Returns the blame matrix of an inode's replicas, if they form a quorum. `answered` includes
+    /// the bricks that reported the inode as missing.
+    pub(super) fn judge(&self, copies: &[Option<&Inode>], answered: Kids) -> Result<Blames, i32> {
+        let blames = Blames::new(&self.shape, copies.iter().copied());
+        let absent = answered - blames.present();
+        if blames.has_quorum(&self.shape, absent) {
+            return Ok(blames);
         }
         Err(if self.shape.suffices(absent) { libc::ENOENT } else { libc::ENOTCONN })
     }
 
-    /// Makes one inode of what the copies say.
-    fn weigh(&self, copies: &[Option<&Inode>]) -> Result<Inode, i32> {
-        let blames = Blames::new(&self.shape, copies.iter().copied());
-        let attributes = blames.readable(Kind::Metadata)?;
-        let by = |kids: Kids| kids.iter().find_map(|i| copies[i]);
-        let from = by(attributes).ok_or(libc::EIO)?;
-        let mut inode = from.clone();
-        let contents = blames
-            .readable(Kind::Data)
-            .ok()
-            .and_then(by)
-            .or_else(|| copies.iter().flatten().copied().max_by_key(|c| c.iatt.size));
-        if let Some(contents) = contents.filter(|c| c.iatt.is_file()) {
-            let (to, of) = (&mut inode.iatt, &contents.iatt);
-            (to.size, to.blocks, to.mtime) = (of.size, of.blocks, of.mtime);
+    /// Fails with ESTALE if any good replica is a link-to file or is being migrated.
+    pub(super) fn check_usable(
+        &self,
+        blames: &Blames,
+        copies: &[Option<&Inode>],
+    ) -> Result<(), i32> {
+        let mut good = blames.sources(Kind::Metadata).iter().filter_map(|kid| copies[kid]);
+        if good.all(Inode::is_usable) { Ok(()) } else { Err(libc::ESTALE) }
+    }
+
+    /// Returns the replicas to read, or the user's choice if the file is in split-brain.
+    fn readable_or_chosen(&self, blames: &Blames, gfid: Gfid, kind: Kind) -> Result<Kids, i32> {
+        match (blames.readable(kind), self.choices.lock().get(&gfid)) {
+            (Err(libc::EIO), Some(kid)) if blames.present().has(*kid) => Ok(Kids::one(*kid)),
+            (readable, _) => readable,
+        }
+    }
+
+    /// Combines the replicas into one inode: metadata from a replica with good metadata, and the
+    /// size from a replica with good data.
+    fn combine(&self, copies: &[Option<&Inode>], absent: Kids) -> Result<Inode, i32> {
+        let has: Kids = (0..copies.len()).filter(|kid| copies[*kid].is_some()).collect();
+        let blames = self.judge(copies, has | absent)?;
+        let of = |kids: Kids| kids.iter().filter_map(|kid| copies[kid]);
+        let gfid = of(has).next().ok_or(libc::ENOENT)?.gfid;
+        let good = self.readable_or_chosen(&blames, gfid, Kind::Metadata)?;
+        let mut inode = of(good).next().ok_or(libc::EIO)?.clone();
+        // An interrupted migration may have updated only some replicas. Report it if any did.
+        inode.linkto = of(good).find_map(|copy| copy.linkto.clone());
+        inode.migration = of(good).find_map(|copy| copy.migration.clone());
+        inode.blame = of(has).flat_map(|copy| copy.blame.clone()).collect();
+        if inode.iatt.is_file() && inode.is_usable() {
+            let contents = match self.readable_or_chosen(&blames, gfid, Kind::Data) {
+                Ok(readable) => of(readable).next(),
+                // A file in data split-brain can still be listed, renamed and removed.
+                Err(libc::EIO) => of(has).max_by_key(|copy| copy.iatt.size),
+                Err(errno) => return Err(errno),
+            };
+            let (to, from) = (&mut inode.iatt, contents.ok_or(libc::EIO)?.iatt);
+            (to.size, to.blocks, to.mtime) = (from.size, from.blocks, from.mtime);
         }
         Ok(inode)
     }
 
-    /// Which copies may be read: asks them, unless any may be believed.
+    /// Returns the replicas that may be read. Without a lease, it asks the bricks.
     pub(super) fn readable(&self, gfid: Gfid, kind: Kind) -> Result<Kids, i32> {
         let up = self.ready()?;
         if self.wire.may_cache() {
-            return Ok(up);
+            return Ok(up - self.shape.arbiters);
         }
-        let copies = self.ask_inode(up, &Fop::Stat { gfid });
-        let blames = Blames::new(&self.shape, copies.iter().map(|c| c.as_ref().ok()));
-        if blames.present().is_empty() {
-            let errors = copies.iter().filter_map(|c| c.as_ref().err());
-            return Err(errors.copied().find(|e| *e != libc::ENOTCONN).unwrap_or(libc::ENOTCONN));
-        }
-        blames.readable(kind)
+        let (blames, copies) = self.survey(gfid, up)?;
+        self.check_usable(&blames, &present(&copies))?;
+        self.readable_or_chosen(&blames, gfid, kind)
     }
 
-    /// The copy to read among those that may be: the near one, else by the gfid.
+    /// Fetches an inode from these bricks, and returns the blame matrix and the answers.
+    pub(super) fn survey(
+        &self,
+        gfid: Gfid,
+        kids: Kids,
+    ) -> Result<(Blames, Vec<Result<Inode, i32>>), i32> {
+        let copies = self.ask_inode(kids, &Fop::Stat { gfid });
+        let has: Kids = kids.iter().filter(|kid| copies[*kid].is_ok()).collect();
+        if has.is_empty() {
+            return Err(self.nowhere(&copies));
+        }
+        Ok((self.judge(&present(&copies), has | absent(&copies))?, copies))
+    }
+
+    /// Picks the replica to read: the local one, or else one chosen by the gfid. An arbiter is
+    /// picked only if there is no other.
     pub(super) fn preferred(&self, gfid: Gfid, among: Kids) -> Option<usize> {
-        if let Some(near) = self.near.filter(|n| among.has(*n)) {
-            return Some(near);
-        }
-        let first = usize::from(gfid.0[15]) % self.shape.count();
-        (0..self.shape.count()).map(|i| (first + i) % self.shape.count()).find(|i| among.has(*i))
+        let with_data = among - self.shape.arbiters;
+        let among = if with_data.is_empty() { among } else { with_data };
+        let by_gfid = || among.iter().nth(usize::from(gfid.0[15]) % among.count().max(1));
+        self.near.filter(|near| among.has(*near)).or_else(by_gfid)
     }
 
-    /// Room: of the fullest copy.
+    /// Returns the set's disk usage: the size of its smallest data brick, and the free space of its
+    /// fullest.
     pub fn room(&self) -> Result<Room, i32> {
-        let up = self.ready()?;
-        let rooms = self.wire.ask(up, &[Fop::Statfs]);
-        let rooms = rooms.iter().filter_map(|(_, a)| {
-            if let Ok(Reply::Room(room)) = a.last() { Some(*room) } else { None }
+        let answers = self.wire.ask(self.ready()? - self.shape.arbiters, &[Fop::Statfs]);
+        let rooms = answers.iter().filter_map(|(_, answer)| match answer.last() {
+            Ok(Reply::Room(room)) => Some(*room),
+            _ => None,
         });
-        rooms.min_by_key(|r| r.available * r.block).ok_or(libc::ENOTCONN)
+        let smallest =
+            rooms.clone().min_by_key(|room| room.blocks * room.block).ok_or(libc::ENOTCONN)?;
+        let least = |of: fn(&Room) -> u64| {
+            rooms
+                .clone()
+                .map(|room| of(&room) * room.block / smallest.block.max(1))
+                .min()
+                .unwrap_or(0)
+        };
+        Ok(Room {
+            free: least(|room| room.free),
+            available: least(|room| room.available),
+            ..smallest
+        })
     }
+}
+
+fn present(copies: &Copies) -> Vec<Option<&Inode>> {
+    copies.iter().map(|copy| copy.as_ref().ok()).collect()
+}
+
+/// Returns the bricks that answered ENOENT.
+fn absent(copies: &Copies) -> Kids {
+    (0..copies.len()).filter(|kid| matches!(copies[*kid], Err(libc::ENOENT))).collect()
 }

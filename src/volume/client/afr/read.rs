@@ -1,55 +1,62 @@
-//! Reading: from one copy that nobody accuses; from the next if that one is lost.
+//! Reads from one good replica, and from the next if that one fails.
 
 use bytes::Bytes;
 
 use super::Set;
 use crate::volume::gfid::Gfid;
-use crate::volume::replicate::{Blames, Kids};
+use crate::volume::replicate::Kids;
 use crate::volume::rpc::{Entry, Fop, Reply};
 use crate::volume::xattr::Kind;
 
 impl Set {
-    /// Bytes of a file; fewer than asked only at its end.
+    /// Reads from a file. The result is short only at the end of the file.
     ///
     /// # Errors
-    /// EIO in split-brain, ENOTCONN if no good copy is up, else what the brick says.
+    /// EIO in a split-brain, ENOTCONN if no good replica is up, ESTALE if the file is being
+    /// migrated, or the brick's error.
     pub fn read(&self, gfid: Gfid, offset: u64, size: u32) -> Result<Bytes, i32> {
+        if let Some(data) = self.cached_data(gfid, offset, size) {
+            return Ok(data);
+        }
         self.ask_one(gfid, self.readable(gfid, Kind::Data)?, &Fop::Read { gfid, offset, size })
             .map(|(_, data)| data)
     }
 
-    /// The target of a symbolic link, a value: whatever one good copy can tell.
+    /// Runs a read-only metadata fop, such as `Readlink` or `Getxattr`, on one good replica.
     pub fn tell(&self, gfid: Gfid, fop: &Fop) -> Result<Reply, i32> {
         self.ask_one(gfid, self.readable(gfid, Kind::Metadata)?, fop).map(|(reply, _)| reply)
     }
 
-    /// All entries of a directory: of one copy whose names nobody disputes; if all are disputed, of all copies together.
+    /// Lists a directory from one good replica, or merges all replicas if every one is blamed.
     pub fn readdir(&self, gfid: Gfid, plus: bool) -> Result<Vec<Entry>, i32> {
-        let up = self.ready()?;
-        let sources = if self.wire.may_cache() {
-            up
-        } else {
-            let copies = self.ask_inode(up, &Fop::Stat { gfid });
-            let blames = Blames::new(&self.shape, copies.iter().map(|c| c.as_ref().ok()));
-            if blames.present().is_empty() {
-                return Err(libc::ENOENT);
-            }
-            blames.sources(Kind::Entry)
-        };
-        if sources.is_empty() {
-            return self.readdir_all(gfid, up, plus);
+        let fill = self.start_fill();
+        let entries = self.list(gfid, plus)?;
+        if plus {
+            fill.listing(gfid, &entries, false);
         }
-        let mut left = sources;
-        while let Some(kid) = self.preferred(gfid, left) {
+        Ok(entries)
+    }
+
+    pub(super) fn list(&self, gfid: Gfid, plus: bool) -> Result<Vec<Entry>, i32> {
+        let up = self.ready()?;
+        let mut sources = up;
+        if !self.wire.may_cache() {
+            let (blames, _) = self.survey(gfid, up)?;
+            sources = blames.sources(Kind::Entry);
+            if sources.is_empty() {
+                return self.readdir_all(gfid, blames.present(), plus);
+            }
+        }
+        while let Some(kid) = self.preferred(gfid, sources) {
             match self.entries(kid, gfid, plus) {
-                Err(libc::ENOTCONN) => left = left - Kids::one(kid),
+                Err(libc::ENOTCONN) => sources = sources - Kids::one(kid),
                 other => return other,
             }
         }
         Err(libc::ENOTCONN)
     }
 
-    /// The union of all copies' names.
+    /// Returns the union of the replicas' entries.
     pub fn readdir_all(&self, gfid: Gfid, up: Kids, plus: bool) -> Result<Vec<Entry>, i32> {
         let mut all: Vec<Entry> = Vec::new();
         let mut seen = std::collections::HashSet::new();
@@ -60,21 +67,27 @@ impl Set {
         Ok(all)
     }
 
-    /// All entries of a directory on one brick.
+    /// Lists a directory on one brick.
     pub fn entries(&self, kid: usize, gfid: Gfid, plus: bool) -> Result<Vec<Entry>, i32> {
         let mut all: Vec<Entry> = Vec::new();
         loop {
             let after = all.last().map_or(0, |e| e.cookie);
-            let answers = self.wire.ask(Kids::one(kid), &[Fop::Readdir { gfid, after, plus }]);
-            match answers[0].1.last()? {
+            let mut answers = self.wire.ask(Kids::one(kid), &[Fop::Readdir { gfid, after, plus }]);
+            match answers[0].1.results.pop().ok_or(libc::EIO)?? {
                 Reply::Entries(more) if more.is_empty() => return Ok(all),
-                Reply::Entries(more) => all.extend(more.iter().cloned()),
+                Reply::Entries(more) => all.extend(more),
                 _ => return Err(libc::EIO),
             }
         }
     }
 
-    fn ask_one(&self, gfid: Gfid, mut kids: Kids, fop: &Fop) -> Result<(Reply, Bytes), i32> {
+    /// Runs a fop on one of these bricks, and on the next if that one is lost.
+    pub(crate) fn ask_one(
+        &self,
+        gfid: Gfid,
+        mut kids: Kids,
+        fop: &Fop,
+    ) -> Result<(Reply, Bytes), i32> {
         while let Some(kid) = self.preferred(gfid, kids & self.wire.up()) {
             let answer = self.wire.ask(Kids::one(kid), std::slice::from_ref(fop)).swap_remove(0).1;
             match answer.last() {

@@ -1,5 +1,11 @@
-//! Transactions: a change of all copies. They are locked, what begins is noted on them, they are changed all at once, and whoever
-//! missed it is accused on those that have it, before anybody hears that it is done.
+//! Transactions, which change all replicas.
+//!
+//! A transaction locks the replicas, marks them dirty (pre-op) and applies the change in parallel.
+//! Before it reports success, the replicas that succeeded blame those that did not. It then clears
+//! the dirty mark (post-op) and unlocks.
+//!
+//! Under a lease no other client can hold a lock, so the lock, the pre-op and the change share one
+//! round trip (`cluster.eager-lock`).
 
 use bytes::Bytes;
 
@@ -12,58 +18,63 @@ use crate::volume::replicate::{self, Blames, Kids, Verdict};
 use crate::volume::rpc::{Fop, Iatt, Inode, Lock, Node, Reply};
 use crate::volume::xattr::Kind;
 
+/// A successful change: one replica's reply, and the replicas that applied it.
+type Applied = (Reply, Kids);
+
 impl Set {
-    /// Writes, truncates.
+    /// Writes, truncates or allocates.
     ///
     /// # Errors
-    /// ENOTCONN without enough copies, EIO in split-brain, else what the bricks say.
+    /// ENOTCONN without quorum, EIO in a split-brain, ESTALE if the file is being migrated, or the
+    /// bricks' error.
     pub fn change_data(&self, gfid: Gfid, fop: &Fop, payload: &Bytes) -> Result<Iatt, i32> {
-        let held = self.lock(vec![lock::inode(gfid)])?;
-        self.carry_out(held, Kind::Data, fop, payload)?.iatt().ok_or(libc::EIO)
+        self.change(vec![lock::inode(gfid)], Kind::Data, fop, payload)?.iatt().ok_or(libc::EIO)
     }
 
-    /// Writes at the end of a file, wherever that is now: of two who append, neither writes over the other. Gives where,
-    /// and how the file looks now.
+    /// Appends to a file under its lock, so that concurrent appends do not overwrite each other.
+    /// Returns the offset of the data and the new attributes.
     pub fn append(&self, gfid: Gfid, data: &Bytes) -> Result<(u64, Iatt), i32> {
-        let held = self.lock(vec![lock::inode(gfid)])?;
-        let copies = self.ask_inode(self.good(&held, Kind::Data)?, &Fop::Stat { gfid });
-        let offset = copies.iter().flatten().next().ok_or(libc::ENOTCONN)?.iatt.size;
+        let mut held = self.lock_file(gfid)?;
+        let good = self.good(&held, Kind::Data)?;
+        let copy = good.iter().find_map(|kid| held.copies[0][kid].as_ref());
+        let offset = copy.ok_or(libc::ENOTCONN)?.iatt.size;
         let fop = Fop::Write { gfid, offset, time: Some(self.wire.now()) };
-        let reply = self.carry_out(held, Kind::Data, &fop, data)?;
+        let (reply, _) = self.apply(&mut held, Kind::Data, &fop, data)?;
         Ok((offset, reply.iatt().ok_or(libc::EIO)?))
     }
 
-    /// What was written to the file is on the disks of enough copies, and whoever missed some of it is accused on them.
+    /// Flushes a file to disk on a quorum of replicas. The others are blamed.
     ///
     /// # Errors
-    /// ENOTCONN if it is on too few.
+    /// ENOTCONN without quorum.
     pub fn sync(&self, gfid: Gfid, data: bool) -> Result<(), i32> {
-        self.change(vec![lock::inode(gfid)], Kind::Data, &Fop::Fsync { gfid, data }).map(drop)
+        let fop = Fop::Fsync { gfid, data };
+        self.apply(&mut self.lock_file(gfid)?, Kind::Data, &fop, &Bytes::new()).map(drop)
     }
 
-    /// Changes mode, owner, times, attributes.
+    /// Changes the mode, owner, timestamps or extended attributes.
     pub fn change_metadata(&self, gfid: Gfid, fop: &Fop) -> Result<Reply, i32> {
-        self.change(vec![lock::inode(gfid)], Kind::Metadata, fop)
+        self.change(vec![lock::inode(gfid)], Kind::Metadata, fop, &Bytes::new())
     }
 
-    /// Makes or removes the name `name` of a directory.
+    /// Creates or removes the entry `name` of a directory.
     pub fn change_names(&self, parent: Gfid, name: &Bytes, fop: &Fop) -> Result<Reply, i32> {
-        self.change(vec![lock::name(parent, name)], Kind::Entry, fop)
+        self.change(vec![lock::name(parent, name)], Kind::Entry, fop, &Bytes::new())
     }
 
-    /// Makes something new under a name of a directory.
+    /// Creates a file, directory, symlink or special file.
     pub fn make(&self, parent: Gfid, name: &Bytes, node: Node) -> Result<Inode, i32> {
         let fop = Fop::Make { parent, name: name.clone(), node: Box::new(node) };
         self.change_names(parent, name, &fop)?.inode()
     }
 
-    /// Removes a name of something that is no directory. `keep`: somebody here has it open.
+    /// Removes a name other than a directory. `keep` means that this client has the file open.
     pub fn unlink(&self, parent: Gfid, name: &Bytes, keep: bool) -> Result<(), i32> {
         let fop = Fop::Unlink { parent, name: name.clone(), keep, time: self.wire.now() };
         self.change_names(parent, name, &fop).map(drop)
     }
 
-    /// Moves a name. Both directories are locked, in the order of their gfids.
+    /// Renames an entry. Both directories are locked, in the order of their gfids.
     pub fn rename(
         &self,
         from: (Gfid, &Bytes),
@@ -75,24 +86,89 @@ impl Set {
         if from.0 == to.0 {
             locks = vec![lock::names(from.0)];
         }
-        self.change(locks, Kind::Entry, fop)
+        self.change(locks, Kind::Entry, fop, &Bytes::new())
     }
 
-    fn change(&self, locks: Vec<Lock>, kind: Kind, fop: &Fop) -> Result<Reply, i32> {
-        self.carry_out(self.lock(locks)?, kind, fop, &Bytes::new())
+    /// Locks an inode. Fails with ENOENT if it is not on this set, or with ESTALE if it is a
+    /// link-to file or is being migrated.
+    pub(crate) fn lock_file(&self, gfid: Gfid) -> Result<Held<'_>, i32> {
+        let held = self.lock(vec![lock::inode(gfid)])?;
+        let copies: Vec<_> = held.copies[0].iter().map(Option::as_ref).collect();
+        let blames = self.judge(&copies, held.kids())?;
+        self.check_usable(&blames, &copies)?;
+        Ok(held)
     }
 
-    /// The locked copies that nobody accuses. A change that reaches none of them is not done: else copies would come to accuse
-    /// each other.
-    fn good(&self, held: &Held, kind: Kind) -> Result<Kids, i32> {
+    fn change(
+        &self,
+        locks: Vec<Lock>,
+        kind: Kind,
+        fop: &Fop,
+        payload: &Bytes,
+    ) -> Result<Reply, i32> {
+        if let Some(outcome) = self.change_leased(&locks, kind, fop, payload) {
+            return outcome.map(|(reply, _)| reply);
+        }
+        let mut held =
+            if kind == Kind::Entry { self.lock(locks)? } else { self.lock_file(locks[0].gfid)? };
+        self.apply(&mut held, kind, fop, payload).map(|(reply, _)| reply)
+    }
+
+    /// Sends the locks and the change in one request. Returns `None` if nothing was changed because
+    /// there is no lease.
+    fn change_leased(
+        &self,
+        locks: &[Lock],
+        kind: Kind,
+        fop: &Fop,
+        payload: &Bytes,
+    ) -> Option<Result<Applied, i32>> {
+        // A traced request takes the long way, so that the user sees locking as a separate step.
+        if !self.tuning.eager_lock || trace::id().is_some() || self.is_retired() {
+            return None;
+        }
+        let lease = self.wire.lease()?;
+        let mut held = self.reserve(locks.to_vec());
+        (held.on, held.is_leased) = (self.wire.epochs().into_iter().enumerate().collect(), true);
+        let mut fops = vec![Fop::CheckLease];
+        fops.extend(locks.iter().map(|lock| Fop::Lock { lock: lock.clone(), wait: false }));
+        let (prefix, pre_op) = (fops.len(), self.pre_op(&held, kind, fop));
+        let has_pre_op = !pre_op.is_empty();
+        fops.extend(pre_op.into_iter().chain([fop.clone()]));
+        let change = self.start_change();
+        let answers = self.wire.exchange_leased(lease, held.calls(held.kids(), &fops), payload)?;
+        let is_busy = |answer: &Answer| {
+            answer.results.len() <= prefix && answer.outcome() == Err(libc::EAGAIN)
+        };
+        if answers.iter().all(is_busy) {
+            return None;
+        }
+        let without_prefix = |mut answer: Answer| {
+            answer.results.drain(..prefix.min(answer.results.len()));
+            Some(if answer.results.is_empty() { Answer::lost() } else { answer })
+        };
+        let answers: Vec<_> = answers.into_iter().map(without_prefix).collect();
+        let data_bricks = self.shape.all() - self.shape.arbiters;
+        let good = if kind == Kind::Data { data_bricks } else { self.shape.all() };
+        let outcome = self.conclude(&mut held, (kind, fop), &answers, good, has_pre_op);
+        change.finish(fop, outcome.as_ref().ok().map(|(reply, _)| reply));
+        Some(outcome)
+    }
+
+    /// Returns the locked replicas that are not blamed. A change must reach at least one of them,
+    /// or the replicas would end up blaming each other.
+    pub(crate) fn good(&self, held: &Held, kind: Kind) -> Result<Kids, i32> {
         let mut good = held.kids();
         for copies in &held.copies {
-            let blames = Blames::new(&self.shape, copies.iter().map(Option::as_ref));
+            let copies: Vec<_> = copies.iter().map(Option::as_ref).collect();
+            // If no replica has the inode, the change itself reports the error.
+            if copies.iter().all(Option::is_none) {
+                continue;
+            }
+            let blames: Blames = self.judge(&copies, held.kids())?;
             good = good
                 & match kind {
-                    // If there is none, the change itself will tell.
-                    _ if blames.present().is_empty() => good,
-                    // Names that all copies dispute are merged: any copy is as good as another.
+                    // If all replicas are blamed, their entries will be merged, so any will do.
                     Kind::Entry if blames.sources(kind).is_empty() => blames.present(),
                     Kind::Entry => blames.sources(kind),
                     Kind::Data | Kind::Metadata => blames.readable(kind)?,
@@ -101,63 +177,91 @@ impl Set {
         Ok(good)
     }
 
-    /// Changes every copy that is locked; gives the reply of one that has it.
-    fn carry_out(
+    /// Returns the pre-op. A write always needs one, because it may reach only some replicas if the
+    /// client dies. Entry and metadata changes need one only while a brick is down.
+    fn pre_op(&self, held: &Held, kind: Kind, fop: &Fop) -> Vec<Fop> {
+        let is_write = fop.kind() == Some(Kind::Data) && self.shape.count() > 1;
+        let is_needed = is_write || held.kids() != self.shape.all();
+        let gfids = held.gfids().filter(|_| is_needed);
+        gfids.map(|gfid| Fop::Xattrop(replicate::before(gfid, kind))).collect()
+    }
+
+    /// Applies a change to all locked replicas. It may be called repeatedly under the same locks.
+    pub(crate) fn apply(
         &self,
-        mut held: Held,
+        held: &mut Held,
         kind: Kind,
         fop: &Fop,
         payload: &Bytes,
-    ) -> Result<Reply, i32> {
-        let (good, kids) = (self.good(&held, kind)?, held.kids());
-        // A write may reach some copies alone when its client dies. Of names and attributes that is noted when a copy is away.
-        let noted =
-            kids != self.shape.all() || (fop.kind() == Some(Kind::Data) && self.shape.count() > 1);
-        let begun = |gfid| Fop::Xattrop(replicate::before(gfid, kind));
-        let mut fops: Vec<Fop> = held.gfids().filter(|_| noted).map(begun).collect();
-        let notes = fops.len();
+    ) -> Result<Applied, i32> {
+        let (kids, earlier_post_op) = std::mem::take(&mut held.last_word);
+        self.wire.post(held.calls(kids, &earlier_post_op));
+        let good = self.good(held, kind)?;
+        let mut fops = self.pre_op(held, kind, fop);
+        let has_pre_op = !fops.is_empty();
         fops.push(fop.clone());
-        self.tell_begin(kids, noted, fop);
-        let answers = held.ask(kids, &fops, payload);
-        let verdict = replicate::verdict(&self.shape, &outcomes(&answers, good), good);
-        self.tell_end(verdict);
-        // Where nothing could be noted there is nothing to take back.
-        let noted = |kid: &usize| {
-            answers[*kid].as_ref().is_some_and(|a| notes > 0 && a.results.len() > notes)
+        self.trace_start(held.kids(), has_pre_op, fop);
+        let change = self.start_change();
+        let answers = held.ask(held.kids(), &fops, payload);
+        let outcome = self.conclude(held, (kind, fop), &answers, good, has_pre_op);
+        change.finish(fop, outcome.as_ref().ok().map(|(reply, _)| reply));
+        outcome
+    }
+
+    /// Judges the answers to a change, blames the replicas that missed it and prepares the post-op.
+    fn conclude(
+        &self,
+        held: &mut Held,
+        (kind, fop): (Kind, &Fop),
+        answers: &[Option<Answer>],
+        good: Kids,
+        has_pre_op: bool,
+    ) -> Result<Applied, i32> {
+        let verdict = replicate::verdict(&self.shape, &outcomes(answers, good), good);
+        self.trace_outcome(verdict);
+        // Only a brick that got past the pre-op needs the post-op.
+        let pre_ops = if has_pre_op { held.locks.len() } else { 0 };
+        let is_dirty = |kid: &usize| {
+            has_pre_op
+                && answers[*kid].as_ref().is_some_and(|answer| answer.results.len() > pre_ops)
         };
-        let ended: Vec<Fop> =
-            held.gfids().map(|gfid| Fop::Xattrop(replicate::after(gfid, kind))).collect();
+        let post_op = held.gfids().map(|gfid| Fop::Xattrop(replicate::after(gfid, kind))).collect();
         match verdict {
             Verdict::Done { on } => {
-                let on = self.accuse(&held, (kind, fop), on, good)?;
-                held.last_word = (on.iter().filter(noted).collect(), ended);
-                if notes > 0 && self.shape.count() > 1 {
+                let on = self.accuse(held, (kind, fop), on, good)?;
+                held.last_word = (on.iter().filter(is_dirty).collect(), post_op);
+                if has_pre_op && self.shape.count() > 1 {
                     trace::step("afr", "way-post-op", Vec::new);
                 }
-                let reply = on
-                    .iter()
-                    .next()
-                    .and_then(|kid| answers[kid].as_ref()?.results.get(notes)?.clone().ok());
-                reply.ok_or(libc::EIO)
+                // An arbiter's or a stale replica's reply may have the wrong size.
+                let best = ((on & good) - self.shape.arbiters).iter().chain(on.iter()).next();
+                let reply = best.and_then(|kid| answers[kid].as_ref()?.last().ok().cloned());
+                Ok((reply.ok_or(libc::EIO)?, on))
             }
             Verdict::Refused(errno) => {
-                held.last_word = (kids.iter().filter(noted).collect(), ended);
+                held.last_word = (held.kids().iter().filter(is_dirty).collect(), post_op);
                 Err(errno)
             }
             Verdict::Doubtful { on } => {
-                // Nobody can say who is right: that something was begun stays noted.
-                if notes == 0 {
-                    held.ask(on, &held.gfids().map(begun).collect::<Vec<_>>(), &Bytes::new());
+                // The outcome is unknown, so leave the replicas dirty for self-heal.
+                if !has_pre_op {
+                    let dirty =
+                        held.gfids().map(|gfid| Fop::Xattrop(replicate::before(gfid, kind)));
+                    held.ask(on, &dirty.collect::<Vec<_>>(), &Bytes::new());
                 }
-                Err(libc::ENOTCONN)
+                // Report a full disk as such, even though some replicas had space.
+                let is_full = |answer: &Answer| answer.outcome() == Err(libc::ENOSPC);
+                Err(if answers.iter().flatten().any(is_full) {
+                    libc::ENOSPC
+                } else {
+                    libc::ENOTCONN
+                })
             }
         }
     }
 
-    /// Whoever missed a change is accused on those that have it. Gives those that have it and said so.
-    ///
-    /// # Errors
-    /// ENOTCONN if they are too few.
+    /// Makes the replicas in `on` blame the others. Returns those that recorded the blame, or
+    /// ENOTCONN if they are not a quorum with a good replica.
     fn accuse(
         &self,
         held: &Held,
@@ -199,10 +303,10 @@ impl Set {
         }
     }
 
-    /// For those who watch: what is sent to whom, and whether that is noted first.
-    fn tell_begin(&self, kids: Kids, noted: bool, fop: &Fop) {
+    /// Adds a trace step for sending the change to the bricks.
+    fn trace_start(&self, kids: Kids, has_pre_op: bool, fop: &Fop) {
         if self.shape.count() > 1 {
-            trace::step("afr", if noted { "way-pre-op" } else { "way-copies" }, || {
+            trace::step("afr", if has_pre_op { "way-pre-op" } else { "way-copies" }, || {
                 let (count, of) = (kids.count().to_string(), self.shape.count().to_string());
                 vec![
                     ("fop", fop.name().into()),
@@ -214,8 +318,8 @@ impl Set {
         }
     }
 
-    /// For those who watch: where it happened, and who missed it.
-    fn tell_end(&self, verdict: Verdict) {
+    /// Adds a trace step for the outcome of the change.
+    fn trace_outcome(&self, verdict: Verdict) {
         if self.shape.count() > 1 {
             let (note, who) = match verdict {
                 Verdict::Done { on } if on == self.shape.all() => ("way-done", on),
@@ -233,8 +337,8 @@ impl Set {
     }
 }
 
-/// How a change went on each brick. A copy that missed an earlier one may have moved another file of that name: there it did not
-/// happen, and both names are to be healed.
+/// Returns the outcome on each brick. A stale replica may have renamed a different file with the
+/// same name. That counts as a failure, so that both names are healed.
 fn outcomes(answers: &[Option<Answer>], good: Kids) -> Vec<Option<Result<(), i32>>> {
     let gfid = |answer: &Option<Answer>| match answer.as_ref()?.last() {
         Ok(Reply::Inode(inode)) => Some(inode.gfid),

@@ -1,361 +1,233 @@
-//! Names in the tree.
+//! Creates, links, removes and renames directory entries across sets.
+//!
+//! Removing, linking or renaming a file holds its inode lock, which keeps a rebalance worker from
+//! migrating it meanwhile.
 
 use bytes::Bytes;
 
-use super::{Files, Graph, merged};
+use super::layouts::point;
+use super::lookup::Found;
+use super::{Files, Graph};
 use crate::volume::VolumeEvent;
+use crate::volume::client::afr::lock::Held;
 use crate::volume::client::trace;
 use crate::volume::gfid::Gfid;
 use crate::volume::hash;
-use crate::volume::layout::{Layout, Range};
-use crate::volume::rpc::{Entry, Fop, Inode, Node, Reply};
-use crate::volume::xattr::{DHT, MDS};
+use crate::volume::rpc::{Fop, Inode, Node, Reply};
+
+/// A directory and a name in it.
+type Name<'a> = (Gfid, &'a Bytes);
+
+/// A name that is locked for creation.
+struct Claim<'a> {
+    hashed: usize,
+    /// The file or directory that has the name, if any.
+    existing: Option<Found>,
+    _held: Option<Held<'a>>,
+}
 
 impl Files {
-    /// Which inode has a name.
+    /// Locks a name, and searches all sets for it.
+    fn claim<'a>(&self, graph: &'a Graph, (dir, name): Name) -> Result<Claim<'a>, i32> {
+        let layout = self.routing(graph, dir)?;
+        let hashed = layout.find(hash::of_name(name)).ok_or(libc::ENOTCONN)?;
+        let held = self.lock_name(graph, hashed, (dir, name))?;
+        let existing = match self.find(graph, &layout, dir, name) {
+            Err(libc::ENOENT) => None,
+            found => Some(found?),
+        };
+        Ok(Claim { hashed, existing, _held: held })
+    }
+
+    /// Locks a name that must not exist, and removes any stale link-to file that has it.
+    fn claim_new<'a>(&self, graph: &'a Graph, (dir, name): Name) -> Result<Claim<'a>, i32> {
+        let claim = self.claim(graph, (dir, name))?;
+        if claim.existing.is_some() {
+            return Err(libc::EEXIST);
+        }
+        for set in &graph.sets {
+            if set.lookup(dir, name).is_ok_and(|link| link.linkto.is_some()) {
+                set.unlink(dir, name, false)?;
+            }
+        }
+        Ok(claim)
+    }
+
+    /// Creates a file, directory, symlink or special file.
     ///
     /// # Errors
-    /// ENOENT, also when the set that may have it is away; else as of the sets.
-    pub fn lookup(&self, dir: Gfid, name: &Bytes) -> Result<Inode, i32> {
-        let graph = self.graph();
-        if let [set] = &graph.sets[..] {
-            return set.lookup(dir, name);
-        }
-        let layout = self.layout(&graph, dir)?;
-        let hashed = layout.find(hash::of_name(name));
-        let found = match hashed {
-            Some(at) => graph.sets[at].lookup(dir, name),
-            None => Err(libc::ENOTCONN),
-        };
-        match found {
-            Ok(found) if found.linkto.is_some() => self.follow(&graph, dir, name, &found),
-            Ok(found) if found.iatt.is_dir() => {
-                let (found, lacking, uneven) = merged(&graph, hashed.unwrap_or_default(), found);
-                if lacking {
-                    // It is made where it is missing; if that fails, whoever looks into it tries again.
-                    self.known().layouts.remove(&found.gfid);
-                    let _ = self.layout(&graph, found.gfid);
-                } else if uneven {
-                    // The next look tries again.
-                    let _ = self.level(&graph, found.gfid);
+    /// EEXIST, or ENOTCONN if the name's hashed set is down.
+    pub fn make(&self, dir: Gfid, name: &Bytes, node: Node) -> Result<Inode, i32> {
+        self.retrying(|graph| {
+            if graph.sets.len() == 1 {
+                match self.make_at(graph, 0, (dir, name), &node) {
+                    // The name may belong to a stale link-to file.
+                    Err(libc::EEXIST) => {}
+                    outcome => return outcome,
                 }
-                Ok(found)
             }
-            Ok(found) => Ok(self.seen(hashed.unwrap_or_default(), found)),
-            Err(libc::ENOENT) if hashed.is_some_and(|at| is_current(&layout, at, &graph)) => {
-                Err(libc::ENOENT)
-            }
-            Err(libc::ENOENT | libc::ENOTCONN) => self.everywhere(&graph, dir, name, hashed),
-            Err(errno) => Err(errno),
-        }
+            let claim = self.claim_new(graph, (dir, name))?;
+            self.make_at(graph, claim.hashed, (dir, name), &node)
+        })
     }
 
-    /// Which inode has a name, although nobody can say what its attributes are.
-    pub fn identity(&self, dir: Gfid, name: &Bytes) -> Option<Inode> {
-        let graph = self.graph();
-        let at = self.hashed(&graph, dir, name).ok()?;
-        graph.sets.get(at)?.identity(dir, name).filter(|inode| inode.linkto.is_none())
-    }
-
-    /// Remembers where a file is.
-    fn seen(&self, place: usize, found: Inode) -> Inode {
-        if !found.iatt.is_dir() {
-            self.known().places.insert(found.gfid, place);
-        }
-        found
-    }
-
-    /// A link-to file says where the data is.
-    fn follow(&self, graph: &Graph, dir: Gfid, name: &Bytes, link: &Inode) -> Result<Inode, i32> {
-        let target = link.linkto.as_deref().unwrap_or_default();
-        let place = (0..graph.sets.len()).find(|i| graph.name(*i) == target);
-        match place.map(|place| (place, graph.sets[place].lookup(dir, name))) {
-            Some((place, Ok(found))) if found.linkto.is_none() && found.gfid == link.gfid => {
-                Ok(self.seen(place, found))
-            }
-            _ => self.everywhere(graph, dir, name, None),
-        }
-    }
-
-    /// Asks every set; a file that is found away from its hashed set gets a link-to file there.
-    fn everywhere(
+    fn make_at(
         &self,
         graph: &Graph,
-        dir: Gfid,
-        name: &Bytes,
-        hashed: Option<usize>,
+        hashed: usize,
+        (dir, name): Name,
+        node: &Node,
     ) -> Result<Inode, i32> {
-        for (i, set) in graph.sets.iter().enumerate() {
-            if Some(i) == hashed {
-                continue;
-            }
-            if let Ok(found) = set.lookup(dir, name)
-                && found.linkto.is_none()
-            {
-                if let Some(at) = hashed.filter(|_| !found.iatt.is_dir()) {
-                    // Only a short cut for the next look: it may be missing.
-                    let _ = self.point(graph, at, (dir, name), found.gfid, i);
-                }
-                return Ok(self.seen(i, found));
-            }
-        }
-        Err(libc::ENOENT)
-    }
-
-    /// All entries of a directory, each once: a directory is told by the set that its name belongs to.
-    pub fn readdir(&self, dir: Gfid, plus: bool) -> Result<Vec<Entry>, i32> {
-        let graph = self.graph();
-        if let [set] = &graph.sets[..] {
-            return set.readdir(dir, plus);
-        }
-        let layout = self.layout(&graph, dir)?;
-        let (mut all, mut errno, mut answered) = (Vec::new(), libc::ENOENT, false);
-        let (mut seen, mut elsewhere) = (std::collections::HashSet::new(), Vec::new());
-        for (i, set) in graph.sets.iter().enumerate() {
-            match set.readdir(dir, true) {
-                Ok(entries) => {
-                    answered = true;
-                    let belongs = |e: &Entry| match &e.inode {
-                        Some(inode) if inode.linkto.is_some() => false,
-                        _ if e.kind == libc::DT_DIR => layout
-                            .find(hash::of_name(&e.name))
-                            .is_none_or(|at| at == i || graph.sets[at].ready().is_err()),
-                        _ => true,
-                    };
-                    // One that its own set lacks (it was made while the volume grew) is told by whichever has it, at the end.
-                    elsewhere.extend(
-                        entries.iter().filter(|e| e.kind == libc::DT_DIR && !belongs(e)).cloned(),
-                    );
-                    for entry in entries.into_iter().filter(belongs) {
-                        if let Some(inode) = entry.inode.as_ref().filter(|n| !n.iatt.is_dir()) {
-                            self.known().places.insert(inode.gfid, i);
-                        }
-                        if seen.insert(entry.name.clone()) {
-                            all.push(entry);
-                        }
-                    }
-                }
-                Err(e) => errno = e,
-            }
-        }
-        all.extend(elsewhere.into_iter().filter(|e| seen.insert(e.name.clone())));
-        if answered { Ok(all) } else { Err(errno) }
-    }
-
-    /// Makes a file, link, special file or directory.
-    ///
-    /// # Errors
-    /// EEXIST; ENOTCONN if the set that it belongs to is away.
-    pub fn make(&self, dir: Gfid, name: &Bytes, node: Node) -> Result<Inode, i32> {
-        let graph = self.graph();
         if node.mode & libc::S_IFMT == libc::S_IFDIR {
-            return self.make_dir(&graph, dir, name, node);
+            return self.make_dir(graph, hashed, (dir, name), node);
         }
-        let at = self.hashed(&graph, dir, name)?;
         trace::aside(|volume| VolumeEvent::Placed {
             volume,
             name: String::from_utf8_lossy(name).into_owned(),
             hash: hash::of_name(name),
-            subvolume: graph.name(at),
+            subvolume: graph.name(hashed),
         });
         trace::step("dht", "way-hashed", || {
-            vec![("hash", format!("0x{:08x}", hash::of_name(name))), ("subvolume", graph.name(at))]
+            vec![
+                ("hash", format!("0x{:08x}", hash::of_name(name))),
+                ("subvolume", graph.name(hashed)),
+            ]
         });
-        let gfid = node.gfid;
-        let made = graph.sets[at].make(dir, name, node)?;
-        if graph.sets.len() > 1 {
-            self.known().places.insert(gfid, at);
+        let place = self.placement(graph, hashed)?;
+        if place != hashed {
+            point(graph, hashed, (dir, name), node.gfid, place)?;
         }
+        let made = graph.sets[place].make(dir, name, node.clone())?;
+        self.remember(graph, place, &made);
         Ok(made)
     }
 
-    /// A directory is made on the set that its name belongs to first, then on all others, each with its range.
-    fn make_dir(&self, graph: &Graph, dir: Gfid, name: &Bytes, node: Node) -> Result<Inode, i32> {
-        let first = self.hashed(graph, dir, name)?;
-        let layout = if graph.sets.len() == 1 {
-            Layout(vec![Some(Range { commit: 0, start: 0, stop: u32::MAX })])
-        } else {
-            graph.sets[first].ready()?;
-            let mut path = self.path(graph, dir)?;
-            if path != b"/" {
-                path.push(b'/');
-            }
-            path.extend_from_slice(name);
-            Layout::assign(&path, 0, &self.names(graph))
-        };
-        let mut made = None;
-        // One that is away gets no names of it, and the directory itself when somebody looks at it later.
-        let others =
-            (0..graph.sets.len()).filter(|i| *i != first && graph.sets[*i].ready().is_ok());
-        for i in std::iter::once(first).chain(others) {
-            let mut node = node.clone();
-            let range = layout.0[i].unwrap_or_default().encode();
-            node.xattrs.push((Bytes::from_static(DHT.as_bytes()), Bytes::copy_from_slice(&range)));
-            if i == first && graph.sets.len() > 1 {
-                node.xattrs.push((Bytes::from_static(MDS.as_bytes()), Bytes::from_static(&[0; 4])));
-            }
-            match graph.sets[i].make(dir, name, node) {
-                Ok(inode) if i == first => made = Some(inode),
-                Err(errno) if i == first => return Err(errno),
-                Ok(_) | Err(libc::EEXIST | libc::ENOTCONN) => {}
-                Err(errno) => return Err(errno),
-            }
-        }
-        made.ok_or(libc::EIO)
-    }
-
+    /// Adds a hard link.
     pub fn link(&self, gfid: Gfid, dir: Gfid, name: &Bytes) -> Result<Inode, i32> {
-        let graph = self.graph();
-        let set = self.set_of(gfid)?;
-        let fop = Fop::Link { gfid, parent: dir, name: name.clone(), time: set.wire.now() };
-        let linked = set.change_names(dir, name, &fop)?.inode()?;
-        let place =
-            graph.sets.iter().position(|s| std::sync::Arc::ptr_eq(s, &set)).unwrap_or_default();
-        let at = self.hashed(&graph, dir, name)?;
-        if at != place {
-            self.point(&graph, at, (dir, name), gfid, place)?;
-        }
-        Ok(linked)
+        self.retrying(|graph| {
+            let claim = self.claim_new(graph, (dir, name))?;
+            let (place, _) = self.locate(graph, gfid)?;
+            let set = &graph.sets[place];
+            let _held = lock_files(graph, vec![(place, gfid)])?;
+            if claim.hashed != place {
+                point(graph, claim.hashed, (dir, name), gfid, place)?;
+            }
+            let fop = Fop::Link { gfid, parent: dir, name: name.clone(), time: set.wire.now() };
+            set.change_names(dir, name, &fop)?.inode()
+        })
     }
 
-    /// Removes a name. `keep`: somebody here has the file open.
+    /// Removes a name other than a directory. `keep` means that this client has the file open.
     pub fn unlink(&self, dir: Gfid, name: &Bytes, keep: bool) -> Result<(), i32> {
-        let graph = self.graph();
-        let remove = |i: usize| graph.sets[i].unlink(dir, name, keep);
-        if graph.sets.len() == 1 {
-            return remove(0);
-        }
-        let Inode { gfid, iatt, .. } = self.lookup(dir, name)?;
-        if iatt.is_dir() {
-            return Err(libc::EISDIR);
-        }
-        let place = self.place_of(&graph, gfid)?;
-        remove(place)?;
-        self.known().places.remove(&gfid);
-        match self.hashed(&graph, dir, name) {
-            Ok(at) if at != place => {
-                remove(at).or_else(|e| if e == libc::ENOENT { Ok(()) } else { Err(e) })
+        self.retrying(|graph| {
+            if let [set] = &graph.sets[..] {
+                return set.unlink(dir, name, keep);
             }
-            _ => Ok(()),
+            let claim = self.claim_existing(graph, (dir, name))?;
+            let Found { place, inode, .. } = claim.existing.as_ref().ok_or(libc::ENOENT)?;
+            if inode.iatt.is_dir() {
+                return Err(libc::EISDIR);
+            }
+            let _held = lock_files(graph, vec![(*place, inode.gfid)])?;
+            graph.sets[*place].unlink(dir, name, keep)?;
+            // The file is gone, and any link-to file that remains is harmless.
+            let _ = remove_elsewhere(graph, *place, (dir, name), false);
+            Ok(())
+        })
+    }
+
+    /// Like `claim`, but goes on without the lock if the hashed set is down.
+    fn claim_existing<'a>(&self, graph: &'a Graph, (dir, name): Name) -> Result<Claim<'a>, i32> {
+        match self.claim(graph, (dir, name)) {
+            Err(libc::ENOTCONN) => {
+                let found = self.find(graph, &*self.routing(graph, dir)?, dir, name)?;
+                Ok(Claim { hashed: found.place, existing: Some(found), _held: None })
+            }
+            claim => claim,
         }
     }
 
-    /// Removes an empty directory: from all sets, from the one that its name belongs to last.
-    ///
-    /// # Errors
-    /// ENOTEMPTY; ENOTCONN unless all sets are there.
-    pub fn rmdir(&self, dir: Gfid, name: &Bytes) -> Result<(), i32> {
-        let graph = self.graph();
-        graph.sets.iter().try_for_each(|set| set.ready().map(drop))?;
-        let last = self.hashed(&graph, dir, name)?;
-        let gfid = if graph.sets.len() > 1 { Some(self.empty_of_links(dir, name)?) } else { None };
-        let others = (0..graph.sets.len()).filter(|i| *i != last);
-        for i in others.chain([last]) {
-            let set = &graph.sets[i];
-            let fop = Fop::Rmdir { parent: dir, name: name.clone(), time: set.wire.now() };
-            match set.change_names(dir, name, &fop) {
-                Ok(_) => {}
-                Err(libc::ENOENT) if i != last => {}
-                Err(errno) => return Err(errno),
-            }
-        }
-        gfid.into_iter().for_each(|gfid| self.forget(gfid));
-        Ok(())
-    }
-
-    /// A directory that only holds link-to files is empty; they are removed.
-    fn empty_of_links(&self, dir: Gfid, name: &Bytes) -> Result<Gfid, i32> {
-        let gfid = self.lookup(dir, name)?.gfid;
-        if !self.readdir(gfid, false)?.is_empty() {
-            return Err(libc::ENOTEMPTY);
-        }
-        for set in &self.graph().sets {
-            for entry in set.readdir(gfid, true).unwrap_or_default() {
-                if entry.inode.is_some_and(|i| i.linkto.is_some()) {
-                    set.unlink(gfid, &entry.name, false)?;
-                }
-            }
-        }
-        Ok(gfid)
-    }
-
-    /// Moves a name. Data never moves: if the new name belongs to another set, a link-to file is put there.
+    /// Renames an entry. Data never moves: if the new name hashes to another set, that set gets a
+    /// link-to file.
     pub fn rename(
         &self,
         from: (Gfid, &Bytes),
         to: (Gfid, &Bytes),
         keep: bool,
     ) -> Result<Inode, i32> {
-        let graph = self.graph();
-        let fop = |time| Fop::Rename {
-            parent: from.0,
-            name: from.1.clone(),
-            to: to.0,
-            newname: to.1.clone(),
-            keep,
-            time,
-        };
-        let on = |i: usize| {
-            graph.sets[i].rename(from, to, &fop(graph.sets[i].wire.now())).and_then(Reply::inode)
-        };
-        if graph.sets.len() == 1 {
-            return on(0);
-        }
-        let moved = self.lookup(from.0, from.1)?;
-        let over = self.lookup(to.0, to.1).ok().filter(|o| o.gfid != moved.gfid);
-        if moved.iatt.is_dir() {
-            return self.rename_dir(&graph, from, to, over.as_ref(), &on);
-        }
-        let place = self.place_of(&graph, moved.gfid)?;
-        let over_at = over.as_ref().and_then(|o| self.place_of(&graph, o.gfid).ok());
-        let (old_at, new_at) =
-            (self.hashed(&graph, from.0, from.1)?, self.hashed(&graph, to.0, to.1)?);
-        let done = on(place)?;
-        // Whatever else still has the new name is what was overwritten: its data, or a link to it.
-        for i in
-            [over_at, over.as_ref().map(|_| new_at)].into_iter().flatten().filter(|i| *i != place)
-        {
-            let _ = graph.sets[i].unlink(to.0, to.1, keep);
-        }
-        if new_at != place {
-            self.point(&graph, new_at, to, moved.gfid, place)?;
-        }
-        if old_at != place {
-            let _ = graph.sets[old_at].unlink(from.0, from.1, false);
-        }
-        if let Some(over) = over {
-            self.forget(over.gfid);
-        }
-        Ok(done)
-    }
-
-    fn rename_dir(
-        &self,
-        graph: &Graph,
-        from: (Gfid, &Bytes),
-        to: (Gfid, &Bytes),
-        over: Option<&Inode>,
-        on: &dyn Fn(usize) -> Result<Inode, i32>,
-    ) -> Result<Inode, i32> {
-        graph.sets.iter().try_for_each(|set| set.ready().map(drop))?;
-        if over.is_some() {
-            self.empty_of_links(to.0, to.1)?;
-        }
-        let first = self.hashed(graph, from.0, from.1)?;
-        let done = on(first)?;
-        for i in (0..graph.sets.len()).filter(|i| *i != first) {
-            on(i)?;
-        }
-        let mut known = self.known();
-        known.paths.clear();
-        known.layouts.clear();
-        Ok(done)
+        self.retrying(|graph| {
+            let rename_on = |set: usize| {
+                let (name, newname, time) =
+                    (from.1.clone(), to.1.clone(), graph.sets[set].wire.now());
+                let fop = Fop::Rename { parent: from.0, name, to: to.0, newname, keep, time };
+                graph.sets[set].rename(from, to, &fop).and_then(Reply::inode)
+            };
+            if graph.sets.len() == 1 {
+                return rename_on(0);
+            }
+            let moved = self.find(graph, &*self.routing(graph, from.0)?, from.0, from.1)?;
+            let claim = self.claim(graph, to)?;
+            let replaced = claim.existing.as_ref().map(|found| (found.place, found.inode.gfid));
+            let (place, gfid) = (moved.place, moved.inode.gfid);
+            match claim.existing.as_ref().map(|found| &found.inode) {
+                Some(same) if same.gfid == gfid => return Ok(moved.inode),
+                Some(other) if other.iatt.is_dir() != moved.inode.iatt.is_dir() => {
+                    return Err(if other.iatt.is_dir() { libc::EISDIR } else { libc::ENOTDIR });
+                }
+                _ => {}
+            }
+            if moved.inode.iatt.is_dir() {
+                drop(claim);
+                return self.rename_dir(
+                    graph,
+                    (gfid, place),
+                    replaced.map(|(_, gfid)| gfid),
+                    &rename_on,
+                );
+            }
+            let _held = lock_files(graph, replaced.into_iter().chain([(place, gfid)]).collect())?;
+            if !graph.sets[place].lookup(from.0, from.1).is_ok_and(|still| still.gfid == gfid) {
+                return Err(libc::ESTALE);
+            }
+            let renamed = rename_on(place)?;
+            // The rename has happened, so an error must not cause a retry.
+            let failed = |errno| if errno == libc::ESTALE { libc::ENOTCONN } else { errno };
+            if let Some((other, _)) = replaced.filter(|(other, _)| *other != place) {
+                graph.sets[other].unlink(to.0, to.1, keep).map_err(failed)?;
+            }
+            // What remains under either name is link-to files, which are only hints.
+            let _ = remove_elsewhere(graph, place, to, keep);
+            if claim.hashed != place {
+                point(graph, claim.hashed, to, gfid, place).map_err(failed)?;
+            }
+            for set in graph.sets.iter().filter(|set| !std::ptr::eq(&***set, &*graph.sets[place])) {
+                if set.lookup(from.0, from.1).is_ok_and(|link| link.gfid == gfid) {
+                    let discard = Fop::Discard { parent: from.0, name: from.1.clone(), gfid };
+                    let _ = set.change_names(from.0, from.1, &discard);
+                }
+            }
+            Ok(renamed)
+        })
     }
 }
 
-/// Whether a name that is not on its hashed set is nowhere: the layout is as young as the volume's.
-fn is_current(layout: &Layout, at: usize, graph: &Graph) -> bool {
-    let commit = layout.0[at].map(|r| r.commit);
-    commit == Some(graph.volume.commit_hash)
-        && layout.0.iter().all(|r| r.map(|r| r.commit) == commit)
+/// Locks files, each given with its set, against migration. Fails with ESTALE if one has moved.
+fn lock_files(graph: &Graph, mut files: Vec<(usize, Gfid)>) -> Result<Vec<Held<'_>>, i32> {
+    if graph.sets.len() == 1 {
+        return Ok(vec![]);
+    }
+    files.sort_unstable();
+    let held = files.into_iter().map(|(place, gfid)| graph.sets[place].lock_file(gfid));
+    held.collect::<Result<_, _>>()
+        .map_err(|errno| if errno == libc::ENOENT { libc::ESTALE } else { errno })
+}
+
+/// Removes a name from every set other than `place` that has it.
+fn remove_elsewhere(graph: &Graph, place: usize, (dir, name): Name, keep: bool) -> Result<(), i32> {
+    let others = graph
+        .sets
+        .iter()
+        .enumerate()
+        .filter(|(i, set)| *i != place && set.lookup(dir, name).is_ok());
+    others.map(|(_, set)| set.unlink(dir, name, keep)).fold(Ok(()), Result::and)
 }

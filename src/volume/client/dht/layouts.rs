@@ -1,123 +1,195 @@
-//! Where names belong: layouts, paths, link-to files.
+//! Reads, repairs and reassigns directory layouts, and creates link-to files.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::{Files, Graph};
-use crate::volume::client::afr::Set;
+use crate::volume::client::afr::lock::Held;
 use crate::volume::gfid::Gfid;
 use crate::volume::hash;
 use crate::volume::layout::{Layout, Range};
-use crate::volume::rpc::{Change, Fop, Iatt, Inode, Node, Reply};
+use crate::volume::rpc::{Domain, Fop, Inode, Lock, Node, Reply};
 use crate::volume::xattr::{DHT, LINKTO};
 
-/// How often, and after how long again, ranges are read that somebody is just writing.
-const DEALS: usize = 20;
-const DEAL: Duration = Duration::from_millis(10);
-
-/// Mode of a link-to file: `---------T`.
+/// The mode of a link-to file: `---------T`.
 pub const LINKTO_MODE: u32 = libc::S_IFREG | 0o1000;
 
+/// The commit hash of a layout that was reassigned after files were created. Until they are all
+/// migrated or linked, a name can be ruled out only by asking every set.
+pub(super) const UNSETTLED: u32 = u32::MAX - 1;
+
+/// The layout of a volume with one set.
+const EVERYTHING: Range = Range { commit: 0, start: 0, stop: u32::MAX };
+
+fn range_of(dir: &Inode) -> Option<Range> {
+    Range::decode(dir.dht.as_ref()?)
+}
+
+fn ranges(copies: &[Result<Inode, i32>]) -> Layout {
+    Layout(copies.iter().map(|copy| range_of(copy.as_ref().ok()?)).collect())
+}
+
 impl Files {
+    /// Returns the layout by which names are placed. With one set, that needs no request.
+    pub(super) fn routing(&self, graph: &Graph, dir: Gfid) -> Result<Arc<Layout>, i32> {
+        if graph.sets.len() == 1 {
+            Ok(Arc::new(Layout(vec![Some(EVERYTHING)])))
+        } else {
+            self.layout(graph, dir)
+        }
+    }
+
+    /// Returns a directory's layout. If all sets are reachable, it first creates the directory on
+    /// those that lack it and repairs holes and overlaps.
     pub fn layout(&self, graph: &Graph, dir: Gfid) -> Result<Arc<Layout>, i32> {
-        if let Some(layout) = self.known().layouts.get(&dir) {
+        if let Some(layout) = self.known(graph).layouts.get(&dir) {
             return Ok(layout.clone());
         }
-        let range =
-            |f: &Result<Inode, i32>| f.as_ref().ok().and_then(|f| Range::decode(f.dht.as_ref()?));
-        let mut found: Vec<Result<Inode, i32>> = vec![];
-        for turn in 0..DEALS {
-            found = graph.sets.iter().map(|set| set.stat(dir)).collect();
-            let ranges: Vec<_> = found.iter().map(range).collect();
-            let begun = ranges.iter().flatten().any(|r| !r.is_empty());
-            if turn + 1 == DEALS
-                || !begun
-                || found.iter().any(Result::is_err)
-                || Layout(ranges).is_whole()
-            {
-                break;
+        let lease = graph.lease();
+        let copies: Vec<_> = graph.sets.iter().map(|set| set.stat(dir)).collect();
+        let errors = || copies.iter().filter_map(|copy| copy.as_ref().err().copied());
+        if copies.iter().all(Result::is_err) {
+            return Err(errors().find(|errno| *errno != libc::ENOENT).unwrap_or(libc::ENOENT));
+        }
+        let layout = Arc::new(ranges(&copies));
+        if errors().next().is_none() && layout.is_whole() {
+            if lease.is_some() && lease == graph.lease() {
+                self.known(graph).layouts.insert(dir, layout.clone());
             }
-            // Somebody deals the ranges out anew, set by set.
-            std::thread::sleep(DEAL);
-        }
-        let errno = || found.iter().find_map(|f| f.as_ref().err()).copied().unwrap_or(libc::ENOENT);
-        if found.iter().all(Result::is_err) {
-            return Err(errno());
-        }
-        let mut layout = Layout(found.iter().map(range).collect());
-        let lacking = found.iter().any(|f| matches!(f, Err(libc::ENOENT)));
-        if (!layout.is_whole() || lacking)
-            && found.iter().all(|f| !matches!(f, Err(libc::ENOTCONN)))
-        {
-            layout = self.mend(graph, dir, &found, &layout)?;
-        }
-        let layout = Arc::new(layout);
-        if found.iter().all(Result::is_ok) && layout.is_whole() {
-            self.known().layouts.insert(dir, layout.clone());
+        } else if errors().all(|errno| errno == libc::ENOENT) {
+            return match self.repair(graph, dir, false) {
+                Err(libc::EROFS) => Ok(layout),
+                repaired => repaired.map(Arc::new),
+            };
         }
         Ok(layout)
     }
 
-    /// Sees to it that the root has its ranges.
+    /// Assigns the root's layout if it has none.
     pub fn prepare(&self) -> Result<(), i32> {
-        let graph = self.graph();
-        if graph.sets.len() > 1 {
-            return self.layout(&graph, Gfid::ROOT).map(drop);
-        }
-        let Some(set) = graph.sets.first() else { return Ok(()) };
-        if set.stat(Gfid::ROOT)?.dht.is_some() {
-            return Ok(());
-        }
-        let whole = Range { commit: 1, start: 0, stop: u32::MAX };
-        self.write_layout(&graph, Gfid::ROOT, &Layout(vec![Some(whole)]))
+        self.retrying(|graph| self.layout(graph, Gfid::ROOT).map(drop))
     }
 
-    /// A directory without a whole layout (a fresh root, or one that a new set does not have yet) is given one.
-    fn mend(
+    /// Locks a directory's layout on every set. That waits for all creations of names in it.
+    pub(in crate::volume::client) fn lock_layout<'a>(
+        &self,
+        graph: &'a Graph,
+        dir: Gfid,
+    ) -> Result<Vec<Held<'a>>, i32> {
+        let lock = Lock { domain: Domain::Layout, gfid: dir, name: None };
+        let held = graph.sets.iter().map(|set| set.lock(vec![lock.clone()])).collect();
+        if self.is_current(graph) { held } else { Err(libc::ESTALE) }
+    }
+
+    /// Locks a name on its hashed set, so that two clients cannot create it on different sets. Fails
+    /// with ESTALE if the layout has changed. A sole client needs no lock.
+    pub(super) fn lock_name<'a>(
+        &self,
+        graph: &'a Graph,
+        hashed: usize,
+        (dir, name): (Gfid, &Bytes),
+    ) -> Result<Option<Held<'a>>, i32> {
+        if graph.sets.len() == 1 || graph.lease().is_some() {
+            return Ok(None);
+        }
+        let set = &graph.sets[hashed];
+        let held =
+            set.lock(vec![Lock { domain: Domain::Layout, gfid: dir, name: Some(name.clone()) }])?;
+        let is_in_range =
+            range_of(&set.stat(dir)?).is_some_and(|r| r.contains(hash::of_name(name)));
+        if is_in_range && self.is_current(graph) { Ok(Some(held)) } else { Err(libc::ESTALE) }
+    }
+
+    /// Creates a directory on the sets that lack it, and makes its layout whole. With `reassign`,
+    /// it also divides the hashes anew among the sets that are not being removed.
+    pub(in crate::volume::client) fn repair(
         &self,
         graph: &Graph,
         dir: Gfid,
-        found: &[Result<Inode, i32>],
-        old: &Layout,
+        reassign: bool,
     ) -> Result<Layout, i32> {
-        let path = self.path(graph, dir)?;
-        self.mend_missing(graph, dir, found)?;
-        let has_some = old.0.iter().flatten().any(|r| !r.is_empty());
-        if has_some {
-            return Ok(old.clone());
+        let _held = self.lock_layout(graph, dir)?;
+        let copies: Vec<_> = graph.sets.iter().map(|set| set.stat(dir)).collect();
+        if let Some(errno) =
+            copies.iter().filter_map(|copy| copy.as_ref().err()).find(|e| **e != libc::ENOENT)
+        {
+            return Err(*errno);
         }
-        let commit = if dir == Gfid::ROOT { 1 } else { 0 };
-        let layout = Layout::assign(&path, commit, &self.names(graph));
+        let path = self.path(graph, dir)?;
+        self.create_missing(graph, &path, &copies)?;
+        let old = ranges(&copies);
+        if old.is_whole() && !reassign {
+            return Ok(old);
+        }
+        let is_new = old.0.iter().flatten().all(|range| range.is_empty());
+        let commit = if is_new { u32::from(dir == Gfid::ROOT) } else { UNSETTLED };
+        let layout = self.assign(graph, &path, commit).kept_close_to(&old);
+        if !layout.is_whole() {
+            return Err(libc::ENOTCONN);
+        }
+        // Keep ranges that already have the right widths, so that all workers agree on them.
+        let width = |range: &Option<Range>| range.map_or(0, |range| range.stop - range.start);
+        let is_close = |(a, b)| width(a).abs_diff(width(b)) as usize <= graph.sets.len();
+        if old.is_whole() && old.0.iter().zip(&layout.0).all(is_close) {
+            return Ok(old);
+        }
         self.write_layout(graph, dir, &layout)?;
         Ok(layout)
     }
 
-    /// Makes a directory on the sets that lack it.
-    fn mend_missing(
+    /// Records that every file in a directory has an entry on its hashed set, unless the layout is
+    /// no longer `layout`.
+    pub(in crate::volume::client) fn settle_layout(
         &self,
         graph: &Graph,
         dir: Gfid,
-        found: &[Result<Inode, i32>],
+        layout: &Layout,
     ) -> Result<(), i32> {
-        let Some(there) = found.iter().flatten().next() else { return Err(libc::ENOENT) };
-        let missing: Vec<usize> =
-            (0..found.len()).filter(|i| matches!(found[*i], Err(libc::ENOENT))).collect();
-        if missing.is_empty() || dir == Gfid::ROOT {
+        if layout.0.iter().flatten().all(|range| range.commit != UNSETTLED) {
             return Ok(());
         }
-        let path = self.path(graph, dir)?;
-        let at = path.iter().rposition(|b| *b == b'/').unwrap_or_default();
-        let name = Bytes::copy_from_slice(&path[at + 1..]);
-        let parent = self.resolve(graph, &path[..at])?;
-        // What is above it may be missing there too.
+        let _held = self.lock_layout(graph, dir)?;
+        let copies: Vec<_> = graph.sets.iter().map(|set| set.stat(dir)).collect();
+        if ranges(&copies) == *layout {
+            self.write_layout(graph, dir, &layout.with_commit(0))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Divides the hashes among the sets that may receive new files.
+    pub(super) fn assign(&self, graph: &Graph, path: &[u8], commit: u32) -> Layout {
+        if graph.sets.len() == 1 {
+            return Layout(vec![Some(Range { commit, ..EVERYTHING })]);
+        }
+        Layout::assign_weighted(path, commit, &self.names(graph), &self.weights(graph))
+    }
+
+    /// Creates the directory at `path` on the sets for which `copies` has an error.
+    fn create_missing(
+        &self,
+        graph: &Graph,
+        path: &[u8],
+        copies: &[Result<Inode, i32>],
+    ) -> Result<(), i32> {
+        let from = copies.iter().position(Result::is_ok).ok_or(libc::ENOENT)?;
+        let (source, Ok(original)) = (&graph.sets[from], &copies[from]) else { return Ok(()) };
+        let gfid = original.gfid;
+        if copies.iter().all(Result::is_ok) || gfid == Gfid::ROOT {
+            return Ok(());
+        }
+        let mut names: Vec<Bytes> =
+            path.split(|byte| *byte == b'/').skip(1).map(Bytes::copy_from_slice).collect();
+        let name = names.pop().ok_or(libc::ENOENT)?;
+        let child = |dir, name: &Bytes| source.lookup(dir, name).map(|found| found.gfid);
+        let parent = names.iter().try_fold(Gfid::ROOT, child)?;
+        // The parent may be missing there too.
         self.layout(graph, parent)?;
-        let xattrs =
-            self.tell(dir, &Fop::Xattrs { gfid: dir, internal: false }).and_then(Reply::xattrs);
-        let node = there.iatt.node(dir, Bytes::new(), xattrs.unwrap_or_default());
-        for i in missing {
-            match graph.sets[i].make(parent, &name, node.clone()) {
+        let xattrs = source.tell(gfid, &Fop::Xattrs { gfid, internal: false })?.xattrs()?;
+        let node = original.iatt.node(gfid, Bytes::new(), xattrs);
+        for (set, _) in graph.sets.iter().zip(copies).filter(|(_, copy)| copy.is_err()) {
+            match set.make(parent, &name, node.clone()) {
                 Ok(_) | Err(libc::EEXIST) => {}
                 Err(errno) => return Err(errno),
             }
@@ -125,133 +197,69 @@ impl Files {
         Ok(())
     }
 
-    /// Gives a directory the mode, owner and attributes of its last change on the sets that missed it.
-    pub(super) fn level(&self, graph: &Graph, dir: Gfid) -> Result<(), i32> {
-        let seen: Vec<Option<Iatt>> =
-            graph.sets.iter().map(|set| set.stat(dir).ok().map(|f| f.iatt)).collect();
-        let last = (0..seen.len())
-            .filter(|i| seen[*i].is_some())
-            .max_by_key(|i| seen[*i].map(|iatt| iatt.ctime));
-        let (last, right) = last.and_then(|i| Some((i, seen[i]?))).ok_or(libc::ENOENT)?;
-        let xattrs =
-            graph.sets[last].tell(dir, &Fop::Xattrs { gfid: dir, internal: false })?.xattrs()?;
-        let rights = |iatt: &Iatt| (iatt.mode, iatt.uid, iatt.gid);
-        let change = Change {
-            mode: Some(right.mode & 0o7777),
-            uid: Some(right.uid),
-            gid: Some(right.gid),
-            ..Change::default()
-        };
-        let stale = (0..seen.len())
-            .filter(|i| seen[*i].is_some_and(|iatt| rights(&iatt) != rights(&right)));
-        for set in stale.map(|i| &graph.sets[i]) {
-            set.change_metadata(dir, &Fop::Setattr { gfid: dir, change: change.clone() })?;
-            for (key, value) in &xattrs {
-                let fop =
-                    Fop::Setxattr { gfid: dir, key: key.clone(), value: value.clone(), flags: 0 };
-                set.change_metadata(dir, &fop)?;
-            }
-        }
-        Ok(())
-    }
-
-    /// The directory at a path, by walking it on whatever set knows it.
-    fn resolve(&self, graph: &Graph, path: &[u8]) -> Result<Gfid, i32> {
-        let mut dir = Gfid::ROOT;
-        for name in path.split(|b| *b == b'/').filter(|n| !n.is_empty()) {
-            let name = Bytes::copy_from_slice(name);
-            let found = graph
-                .sets
-                .iter()
-                .find_map(|set| set.lookup(dir, &name).ok())
-                .ok_or(libc::ENOENT)?;
-            dir = found.gfid;
-        }
-        Ok(dir)
-    }
-
     pub fn write_layout(&self, graph: &Graph, dir: Gfid, layout: &Layout) -> Result<(), i32> {
+        self.forget(dir);
         for (set, range) in graph.sets.iter().zip(&layout.0) {
             let value = Bytes::copy_from_slice(&range.unwrap_or_default().encode());
-            let fop = Fop::Setxattr {
-                gfid: dir,
-                key: Bytes::from_static(DHT.as_bytes()),
-                value,
-                flags: 0,
-            };
-            set.change_metadata(dir, &fop)?;
+            set.change_metadata(
+                dir,
+                &Fop::Setxattr { gfid: dir, key: DHT.into(), value, flags: 0 },
+            )?;
         }
-        self.known().layouts.remove(&dir);
+        self.forget(dir);
         Ok(())
     }
 
-    /// The sets' names; `None`: too few of its bricks are there.
+    /// Returns the sets' names, with `None` for a set that lacks quorum or is being removed.
     pub fn names(&self, graph: &Graph) -> Vec<Option<String>> {
-        graph
-            .sets
-            .iter()
-            .enumerate()
-            .map(|(i, set)| set.ready().is_ok().then(|| graph.name(i)))
-            .collect()
+        let is_usable =
+            |i: usize| graph.sets[i].ready().is_ok() && !graph.volume.is_decommissioned(i);
+        (0..graph.sets.len()).map(|i| is_usable(i).then(|| graph.name(i))).collect()
     }
 
+    /// Returns a directory's path from the volume's root.
     pub fn path(&self, graph: &Graph, dir: Gfid) -> Result<Vec<u8>, i32> {
         if dir == Gfid::ROOT {
             return Ok(b"/".to_vec());
         }
-        if let Some(path) = self.known().paths.get(&dir) {
-            return Ok(path.clone());
-        }
         let mut errno = libc::ENOENT;
         for set in &graph.sets {
             match set.tell(dir, &Fop::Path { gfid: dir }).and_then(Reply::bytes) {
-                Ok(path) => {
-                    self.known().paths.insert(dir, path.to_vec());
-                    return Ok(path.to_vec());
-                }
-                Err(e) => errno = e,
+                Ok(path) => return Ok(path.to_vec()),
+                Err(libc::ENOENT) => {}
+                Err(other) => errno = other,
             }
         }
         Err(errno)
     }
 
-    /// The set that a name of a directory belongs to.
+    /// Returns the set that a name hashes to.
     ///
     /// # Errors
-    /// ENOTCONN if its range is on a set that is away; EIO if the layout has a hole.
+    /// ENOTCONN if that set is down.
     pub fn hashed(&self, graph: &Graph, dir: Gfid, name: &[u8]) -> Result<usize, i32> {
-        if graph.sets.len() == 1 {
-            return Ok(0);
-        }
-        let layout = self.layout(graph, dir)?;
-        layout.find(hash::of_name(name)).ok_or(libc::ENOTCONN)
+        self.routing(graph, dir)?.find(hash::of_name(name)).ok_or(libc::ENOTCONN)
     }
+}
 
-    /// Puts a link-to file for `gfid`, which is on `place`, under a name on the set that the name belongs to; what has the
-    /// name already stays.
-    pub(super) fn point(
-        &self,
-        graph: &Graph,
-        at: usize,
-        (dir, name): (Gfid, &Bytes),
-        gfid: Gfid,
-        place: usize,
-    ) -> Result<(), i32> {
-        let target = format!("{}\0", graph.name(place));
-        let set: &Set = &graph.sets[at];
-        let node = Node {
-            gfid,
-            mode: LINKTO_MODE,
-            uid: 0,
-            gid: 0,
-            rdev: 0,
-            target: Bytes::new(),
-            time: set.wire.now(),
-            xattrs: vec![(Bytes::from_static(LINKTO.as_bytes()), target.into())],
-        };
-        match set.make(dir, name, node) {
-            Ok(_) | Err(libc::EEXIST) => Ok(()),
-            Err(errno) => Err(errno),
-        }
+/// Returns a link-to file for `gfid` that points to the set `place`.
+pub(super) fn link_to(graph: &Graph, gfid: Gfid, place: usize) -> Node {
+    let xattrs = vec![(LINKTO.into(), format!("{}\0", graph.name(place)).into())];
+    let (target, time) = (Bytes::new(), graph.sets[place].wire.now());
+    Node { gfid, mode: LINKTO_MODE, uid: 0, gid: 0, rdev: 0, target, time, xattrs }
+}
+
+/// Creates a link-to file on the set `hashed` for a file on the set `place`. An existing entry with
+/// that name is left alone.
+pub(super) fn point(
+    graph: &Graph,
+    hashed: usize,
+    (dir, name): (Gfid, &Bytes),
+    gfid: Gfid,
+    place: usize,
+) -> Result<(), i32> {
+    match graph.sets[hashed].make(dir, name, link_to(graph, gfid, place)) {
+        Ok(_) | Err(libc::EEXIST) => Ok(()),
+        Err(errno) => Err(errno),
     }
 }

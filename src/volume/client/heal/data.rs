@@ -1,4 +1,4 @@
-//! Contents: blocks that differ are copied from a source to the sinks.
+//! Data heal: copies the blocks that differ from a source to the sinks.
 
 use crate::volume::client::afr::Set;
 use crate::volume::client::wire::{Answer, Call};
@@ -6,49 +6,69 @@ use crate::volume::gfid::Gfid;
 use crate::volume::replicate::Kids;
 use crate::volume::rpc::{Change, Fop, Iatt, Inode, Reply};
 
-/// What is compared and copied at once.
+/// The unit of comparison and copying.
 const BLOCK: u32 = 128 << 10;
-/// How many blocks are compared in one round.
+/// The number of blocks compared per request.
 const BATCH: u32 = 64;
+/// The unit of copying to empty sinks.
+const PIECE: u32 = 1 << 20;
 
-/// Copies contents and times; gives how many bytes were copied.
-pub(super) fn copy(set: &Set, source: usize, from: &Inode, sinks: Kids) -> Result<u64, i32> {
-    let copied = contents(set, from.gfid, source, from.iatt.size, sinks)?;
+/// Copies data and timestamps. Returns the number of bytes copied.
+pub(super) fn copy(
+    set: &Set,
+    source: usize,
+    from: &Inode,
+    sinks: Kids,
+    copies: &[Option<Inode>],
+) -> Result<u64, i32> {
+    let data_sinks = sinks - set.shape.arbiters;
+    let is_empty = |kid: usize| copies[kid].as_ref().is_some_and(|copy| copy.iatt.size == 0);
+    let copied = contents(set, from, source, data_sinks, data_sinks.iter().all(is_empty))?;
     finish(set, from.gfid, &from.iatt, sinks).map(|()| copied)
 }
 
-/// Makes the sinks' contents equal to the source's; gives how many bytes were copied. A hole is made by the length alone.
-fn contents(set: &Set, gfid: Gfid, source: usize, size: u64, sinks: Kids) -> Result<u64, i32> {
+/// Makes the sinks' data equal to the source's and returns the number of bytes copied. Setting the
+/// length first keeps holes sparse. Sinks that are empty need no checksums.
+fn contents(
+    set: &Set,
+    from: &Inode,
+    source: usize,
+    sinks: Kids,
+    are_empty: bool,
+) -> Result<u64, i32> {
     if sinks.is_empty() {
         return Ok(0);
     }
-    set.wire
-        .ask(sinks, &[Fop::Truncate { gfid, size, time: None }])
-        .iter()
-        .try_for_each(|(_, a)| a.outcome())?;
-    let (stretch, mut copied) = (u64::from(BATCH) * u64::from(BLOCK), 0);
-    for first in (0..size.div_ceil(stretch)).map(|n| n * stretch) {
+    let (gfid, size) = (from.gfid, from.iatt.size);
+    let truncated = set.wire.ask(sinks, &[Fop::Truncate { gfid, size, time: None }]);
+    truncated.iter().try_for_each(|(_, answer)| answer.outcome())?;
+    let copy_range = |offset: u64, size: u32| -> Result<u64, i32> {
+        let (_, data) = set.ask_one(gfid, Kids::one(source), &Fop::Read { gfid, offset, size })?;
+        if are_empty && data.iter().all(|byte| *byte == 0) {
+            return Ok(0);
+        }
+        let write =
+            |kid| Call { kid, epoch: 0, fops: vec![Fop::Write { gfid, offset, time: None }] };
+        let answers = set.wire.exchange(sinks.iter().map(write).collect(), &data);
+        answers.iter().try_for_each(Answer::outcome).map(|()| data.len() as u64)
+    };
+    if are_empty {
+        let length = |offset: u64| (size - offset).min(PIECE.into()) as u32;
+        return (0..size)
+            .step_by(PIECE as usize)
+            .map(|offset| copy_range(offset, length(offset)))
+            .sum();
+    }
+    let mut copied = 0;
+    for first in (0..size).step_by((BATCH * BLOCK) as usize) {
         for n in differing(set, gfid, source, sinks, first)? {
-            let offset = first + u64::from(n) * u64::from(BLOCK);
-            let read = set
-                .wire
-                .ask(Kids::one(source), &[Fop::Read { gfid, offset, size: BLOCK }])
-                .swap_remove(0)
-                .1;
-            read.outcome()?;
-            let write =
-                |kid| Call { kid, epoch: 0, fops: vec![Fop::Write { gfid, offset, time: None }] };
-            set.wire
-                .exchange(sinks.iter().map(write).collect(), &read.data)
-                .iter()
-                .try_for_each(Answer::outcome)?;
-            copied += read.data.len() as u64;
+            copied += copy_range(first + u64::from(n * BLOCK), BLOCK)?;
         }
     }
     Ok(copied)
 }
 
-/// Which blocks from an offset on differ between the source and a sink.
+/// Returns the indices of the blocks from `offset` on that differ between the source and any sink.
 fn differing(
     set: &Set,
     gfid: Gfid,
@@ -73,7 +93,7 @@ fn differing(
     Ok((0..u32::try_from(right.len()).unwrap_or(BATCH)).filter(differs).collect())
 }
 
-/// What was copied is on the disk, and the file's times are the source's.
+/// Copies the source's timestamps and flushes the sinks to disk.
 fn finish(set: &Set, gfid: Gfid, from: &Iatt, sinks: Kids) -> Result<(), i32> {
     let change = Change {
         mtime: Some(from.mtime),

@@ -1,4 +1,4 @@
-//! Names: what a copy of a directory missed is made there, what it should have lost is taken away.
+//! Entry heal: creates the entries that a replica of a directory missed and removes its stale ones.
 
 use std::collections::BTreeSet;
 
@@ -13,10 +13,7 @@ use crate::volume::rpc::{Change, Fop, Inode};
 use crate::volume::xattr::Kind;
 
 pub(super) fn directory(set: &Set, gfid: Gfid, up: Kids, healed: &mut Healed) -> Result<(), i32> {
-    if plan(&set.shape, Kind::Entry, &look(set, gfid, up)?, None) == Plan::Nothing {
-        return Ok(());
-    }
-    under_lock(set, lock::names(gfid), up, || locked(set, gfid, up, healed))
+    under_lock(set, lock::names(gfid), up, |_| locked(set, gfid, up, healed))
 }
 
 fn locked(set: &Set, gfid: Gfid, up: Kids, healed: &mut Healed) -> Result<(), i32> {
@@ -56,7 +53,7 @@ fn names(set: &Set, gfid: Gfid, have: Kids) -> Result<BTreeSet<Bytes>, i32> {
     Ok(all)
 }
 
-/// Makes all copies of a directory agree about one name.
+/// Makes all replicas of a directory agree on one name.
 fn one_name(
     set: &Set,
     dir: Gfid,
@@ -79,53 +76,67 @@ fn one_name(
             }
         }
         [(from, inode)] => {
-            for kid in
-                have.iter().filter(|kid| found[*kid].as_ref().map(|f| f.gfid) != Ok(inode.gfid))
-            {
+            let holds =
+                |kid: &usize| found[*kid].as_ref().is_ok_and(|copy| copy.gfid == inode.gfid);
+            let holders: Kids = have.iter().filter(holds).collect();
+            for kid in (have - holders).iter() {
                 if let Ok(other) = &found[kid] {
                     take_away(set, kid, dir, name, other, sources)?;
                 }
-                make(set, from, kid, dir, name, inode)?;
+                make(set, (from, holders), kid, dir, name, inode)?;
                 healed.newborn.push(inode.gfid);
             }
         }
-        // Two sources, two files of one name: nobody can say which is right.
-        _ => healed.split.push(Kind::Entry),
+        // Two sources have different files under this name: a gfid split-brain.
+        _ => {
+            let copies: Vec<_> = found.iter().map(|copy| copy.clone().ok()).collect();
+            let among = right.iter().map(|(kid, _)| *kid).collect::<Kids>() - set.shape.arbiters;
+            match set.tuning.favorite_child.and_then(|policy| chosen(&copies, among, policy)) {
+                Some(winner) => one_name(set, dir, name, (have, Kids::one(winner)), healed)?,
+                None => healed.split.push(Kind::Entry),
+            }
+        }
     }
     Ok(())
 }
 
-/// A name that is different files on different copies: keeps the one that a choice picks. Gives whether there was anything to
-/// choose (`None`: there was not).
+/// Resolves a gfid split-brain by keeping the file that `choice` selects. Returns `None` if the
+/// replicas agree on the name's gfid.
 pub fn settle_name(set: &Set, dir: Gfid, name: &Bytes, choice: Choice) -> Result<Option<()>, i32> {
     let up = set.ready()?;
     let _held = set.lock(vec![lock::name(dir, name)])?;
+    let _change = set.start_change();
     let found = set.ask_name(up, dir, name);
     let mut all: Vec<Gfid> = found.iter().flatten().map(|f| f.gfid).collect();
     all.sort();
     all.dedup();
     let mut healed = Healed::default();
     let copies: Vec<Option<Inode>> = found.into_iter().map(Result::ok).collect();
-    let among =
+    let among: Kids =
         copies.iter().enumerate().filter(|(_, copy)| copy.is_some()).map(|(i, _)| i).collect();
-    match chosen(&copies, among, choice) {
+    match chosen(&copies, among - set.shape.arbiters, choice) {
         _ if all.len() < 2 => Ok(None),
         None => Err(libc::EIO),
         Some(from) => one_name(set, dir, name, (up, Kids::one(from)), &mut healed).map(Some),
     }
 }
 
-/// Makes a name on one copy as another one has it. What is new there is marked first, so that attributes and contents follow.
+/// Creates a missing entry on the brick `to`. The sources blame that brick for the new inode first,
+/// so that its metadata and data are healed next.
 fn make(
     set: &Set,
-    from: usize,
+    (from, holders): (usize, Kids),
     to: usize,
     dir: Gfid,
     name: &Bytes,
     inode: &Inode,
 ) -> Result<(), i32> {
     let mark = replicate::newborn(&set.shape, inode.gfid, inode.iatt.kind(), Kids::one(to));
-    set.wire.ask(Kids::one(from), &[Fop::Xattrop(mark)])[0].1.outcome()?;
+    // Every holder records the blame, so that no quorum can mistake the empty file for a good one.
+    set.wire
+        .ask(holders, &[Fop::Xattrop(mark)])
+        .iter()
+        .try_for_each(|(_, answer)| answer.outcome())?;
     let target = if inode.iatt.kind() == libc::S_IFLNK {
         set.wire.ask(Kids::one(from), &[Fop::Readlink { gfid: inode.gfid }])[0]
             .1
@@ -135,7 +146,7 @@ fn make(
     } else {
         Bytes::new()
     };
-    let xattrs = if inode.iatt.is_dir() || inode.linkto.is_some() {
+    let xattrs = if inode.iatt.is_dir() || !inode.is_usable() {
         super::metadata::xattrs(set, from, inode.gfid)?
     } else {
         vec![]
@@ -148,8 +159,8 @@ fn make(
     set.wire.ask(Kids::one(to), &[fop])[0].1.outcome()
 }
 
-/// Takes a name away from one copy. If a source knows the inode under another name, it only moved: the copy keeps it out of
-/// sight until its new name is healed.
+/// Removes an entry from one replica. If a source has the inode under another name, it was only
+/// renamed, so the replica parks it until the new name is healed.
 fn take_away(
     set: &Set,
     kid: usize,
@@ -180,14 +191,14 @@ fn take_away(
         .outcome()
 }
 
-/// A client looked a name up and some copies do not have it: makes it there, unless the directory's own blame says that
-/// it was removed.
+/// Heals one name on which the replicas disagree. It is created where it is missing, unless the
+/// parent's pending counters show that it was removed.
 ///
 /// # Errors
-/// ENOTCONN unless all copies are up; EIO if nobody can say what is right; ENOENT if it should not be there.
+/// ENOTCONN unless all bricks are up, or EIO for a gfid split-brain.
 pub fn name(set: &Set, parent: Gfid, name: &Bytes) -> Result<(), i32> {
     let all = set.shape.all();
-    under_lock(set, lock::name(parent, name), all, || name_locked(set, parent, name, all))
+    under_lock(set, lock::name(parent, name), all, |_| name_locked(set, parent, name, all))
 }
 
 fn name_locked(set: &Set, parent: Gfid, name: &Bytes, up: Kids) -> Result<(), i32> {
@@ -197,7 +208,7 @@ fn name_locked(set: &Set, parent: Gfid, name: &Bytes, up: Kids) -> Result<(), i3
     let accused = !blames.accused(Kind::Entry).is_empty() && !sources.is_empty();
     let mut healed = Healed::default();
     let have = blames.present();
-    // Nobody is accused: whoever has the name is right.
+    // If no replica is blamed, keep the name.
     one_name(set, parent, name, (have, if accused { sources } else { have }), &mut healed)?;
     if healed.split.is_empty() { Ok(()) } else { Err(libc::EIO) }
 }

@@ -1,4 +1,4 @@
-//! Attributes: mode, owner, times and extended attributes are copied from a source to the sinks.
+//! Metadata heal: copies the mode, owner, timestamps and extended attributes to the sinks.
 
 use crate::volume::client::afr::Set;
 use crate::volume::gfid::Gfid;
@@ -6,17 +6,17 @@ use crate::volume::replicate::Kids;
 use crate::volume::rpc::{Blob, Change, Fop, Inode};
 use crate::volume::xattr;
 
-/// Copies attributes; no contents.
-pub(super) fn copy(set: &Set, source: usize, from: &Inode, sinks: Kids) -> Result<u64, i32> {
+/// Copies the metadata of `from`, the replica on the brick `source`.
+pub(super) fn copy(set: &Set, source: usize, from: &Inode, sinks: Kids) -> Result<(), i32> {
     let right = xattrs(set, source, from.gfid)?;
     for kid in sinks.iter() {
         let fops = changes(from, &right, &xattrs(set, kid, from.gfid)?);
         set.wire.ask(Kids::one(kid), &fops)[0].1.outcome()?;
     }
-    Ok(0)
+    Ok(())
 }
 
-/// What makes a copy with these attributes like the source.
+/// Returns the fops that make a sink with the attributes `theirs` equal to the source.
 fn changes(from: &Inode, right: &[(Blob, Blob)], theirs: &[(Blob, Blob)]) -> Vec<Fop> {
     let gfid = from.gfid;
     let is_link = from.iatt.kind() == libc::S_IFLNK;
@@ -32,11 +32,11 @@ fn changes(from: &Inode, right: &[(Blob, Blob)], theirs: &[(Blob, Blob)]) -> Vec
     let set = missing.map(|(key, value)| Fop::Setxattr { gfid, key, value, flags: 0 });
     let extra = theirs.iter().filter(|(key, _)| !right.iter().any(|(k, _)| k == key));
     let remove = extra.map(|(key, _)| Fop::Removexattr { gfid, key: key.clone() });
-    // Times last: all else changes them.
+    // Set the timestamps last, because the other changes update them.
     set.chain(remove).chain([Fop::Setattr { gfid, change }]).collect()
 }
 
-/// Of a copy's attributes those that all must agree on: those of users, and a directory's layout.
+/// Returns the extended attributes that all replicas must share: the users' and those of DHT.
 pub(super) fn xattrs(set: &Set, kid: usize, gfid: Gfid) -> Result<Vec<(Blob, Blob)>, i32> {
     let all = set.wire.ask(Kids::one(kid), &[Fop::Xattrs { gfid, internal: true }])[0]
         .1

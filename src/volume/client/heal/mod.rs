@@ -1,21 +1,24 @@
-//! Carrying out heals: names, attributes, contents, under the same locks as any change.
+//! Performs entry, metadata and data heals, under the same locks as any other change.
 //!
-//! Left out: healing a file in pieces between which clients may write (a file is locked while it is healed).
+//! A file stays locked for its whole heal. Unlike in GlusterFS, clients cannot write between
+//! blocks.
 
 mod data;
 mod entry;
 mod metadata;
 
 use std::collections::{HashMap, VecDeque};
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::afr::{Set, lock};
+use super::afr::Set;
+use super::afr::lock::{self, Held};
 use super::session::{Session, path_of};
 use super::wire::{Answer, Call};
 use crate::volume::VolumeEvent;
 use crate::volume::gfid::Gfid;
-use crate::volume::heal::{Choice, Plan, plan};
+use crate::volume::heal::{Choice, Plan, chosen, plan};
 use crate::volume::replicate::{Blames, Kids};
 use crate::volume::rpc::{Domain, Fop, Inode, Lock, Reply, Xattrop};
 use crate::volume::xattr::{AFR, DIRTY, Kind, Pending};
@@ -23,14 +26,14 @@ use crate::world::What;
 
 pub use entry::{name, settle_name};
 
-/// What became of one inode.
+/// The result of healing one inode.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Healed {
-    /// Which kinds were healed, from which brick to which.
+    /// Each kind that was healed, with its source and sinks.
     pub done: Vec<(Kind, usize, Kids)>,
     pub split: Vec<Kind>,
     pub bytes: u64,
-    /// Inodes that came into being on a copy and must be healed next.
+    /// Inodes that the heal created on a sink. They must be healed next.
     pub newborn: Vec<Gfid>,
 }
 
@@ -68,10 +71,10 @@ impl Healed {
     }
 }
 
-/// Heals one inode and whatever comes into being by that. Gives what became of it.
+/// Heals one inode and all inodes that this creates on the sinks.
 ///
 /// # Errors
-/// ENOTCONN unless all bricks are up; EAGAIN if somebody else is healing it; ENOENT.
+/// ENOTCONN if too few bricks are up, EAGAIN if another process is healing the inode, or ENOENT.
 pub fn inode(set: &Set, gfid: Gfid, choice: Option<Choice>) -> Result<Healed, i32> {
     let mut total = Healed::default();
     let mut queue = VecDeque::from([gfid]);
@@ -89,12 +92,9 @@ pub fn inode(set: &Set, gfid: Gfid, choice: Option<Choice>) -> Result<Healed, i3
     Ok(total)
 }
 
-/// Heals one inode; what comes into being by that is left to the caller ([`Healed::newborn`]). `choice` resolves split-brain.
+/// Heals one inode. The caller must heal [`Healed::newborn`]. `choice` resolves a split-brain.
 pub fn single(set: &Set, gfid: Gfid, choice: Option<Choice>) -> Result<Healed, i32> {
-    let up = set.ready()?;
-    if up != set.shape.all() {
-        return Err(libc::ENOTCONN);
-    }
+    let up = set.ready_to_heal()?;
     let lock = Lock { domain: Domain::Heal, gfid, name: None };
     let taken = contend(set, &lock, up);
     let mut copies: Vec<Option<Inode>> = vec![None; set.shape.count()];
@@ -123,53 +123,64 @@ fn locked(
     up: Kids,
 ) -> Result<Healed, i32> {
     let some = copies.iter().flatten().next().ok_or(libc::ENOENT)?;
+    let blames = Blames::new(&set.shape, copies.iter().map(Option::as_ref));
+    // Choose the source of a split-brain now, because healing metadata makes the timestamps equal.
+    let choice = choice.or(set.tuning.favorite_child).and_then(|choice| {
+        chosen(copies, blames.present() - set.shape.arbiters, choice).map(Choice::Source)
+    });
+    let needs = |kind| plan(&set.shape, kind, copies, choice) != Plan::Nothing;
     let mut healed = Healed::default();
-    if some.iatt.is_dir() {
+    if some.iatt.is_dir() && needs(Kind::Entry) {
         entry::directory(set, gfid, up, &mut healed)?;
     }
-    one_kind(set, (gfid, up), (Kind::Metadata, choice), &mut healed, metadata::copy)?;
-    if some.iatt.is_file() {
-        one_kind(set, (gfid, up), (Kind::Data, choice), &mut healed, data::copy)?;
-    } else {
-        clear_data(set, gfid, up)?;
+    let (metadata, data) = (needs(Kind::Metadata), some.iatt.is_file() && needs(Kind::Data));
+    if metadata || data {
+        under_lock(set, lock::inode(gfid), up, |held| {
+            one_kind(set, &held.copies[0], (Kind::Metadata, choice), &mut healed)?;
+            if data {
+                one_kind(set, &held.copies[0], (Kind::Data, choice), &mut healed)?;
+            }
+            Ok(())
+        })?;
+    }
+    // A directory that is created while a brick is down gets data counters too, but has no data.
+    if !some.iatt.is_file() && blames.needs(Kind::Data) {
+        clear(set, gfid, Kind::Data, copies, blames.present());
     }
     Ok(healed)
 }
 
-/// Heals what copies differ in of one kind: `copy` makes the sinks like the source, and gives how many bytes that were.
+/// Heals the data or the metadata of a locked inode.
 fn one_kind(
     set: &Set,
-    (gfid, up): (Gfid, Kids),
+    copies: &[Option<Inode>],
     (kind, choice): (Kind, Option<Choice>),
     healed: &mut Healed,
-    copy: fn(&Set, usize, &Inode, Kids) -> Result<u64, i32>,
 ) -> Result<(), i32> {
-    if plan(&set.shape, kind, &look(set, gfid, up)?, choice) == Plan::Nothing {
-        return Ok(());
-    }
-    under_lock(set, lock::inode(gfid), up, || {
-        let copies = look(set, gfid, up)?;
-        match plan(&set.shape, kind, &copies, choice) {
-            Plan::Copy { source, sinks } => {
-                healed.bytes +=
-                    copy(set, source, copies[source].as_ref().ok_or(libc::EIO)?, sinks)?;
-                clear(set, gfid, kind, &copies, sinks);
-                healed.note(kind, source, sinks);
+    match plan(&set.shape, kind, copies, choice) {
+        Plan::Copy { source, sinks } => {
+            let from = copies[source].as_ref().ok_or(libc::EIO)?;
+            if kind == Kind::Data {
+                healed.bytes += data::copy(set, source, from, sinks, copies)?;
+            } else {
+                metadata::copy(set, source, from, sinks)?;
             }
-            Plan::SplitBrain => healed.split.push(kind),
-            Plan::Nothing | Plan::Merge => {}
+            clear(set, from.gfid, kind, copies, sinks);
+            healed.note(kind, source, sinks);
         }
-        Ok(())
-    })
+        Plan::SplitBrain => healed.split.push(kind),
+        Plan::Nothing | Plan::Merge => {}
+    }
+    Ok(())
 }
 
-/// Whether the brick gave the lock that was asked for first.
+/// Returns true if the brick granted the lock that the request began with.
 fn has(answer: &Answer) -> bool {
     matches!(answer.results.first(), Some(Ok(_)))
 }
 
-/// Asks for the healer's lock, and what each copy is. Of several healers that each got it on some bricks, the one that has it
-/// on the first of them waits for the others; they see that they have lost, and give theirs back.
+/// Requests the heal lock and the inode from each brick. If several healers each get the lock on
+/// some bricks, the one that has the first brick waits for the rest, and the others release theirs.
 fn contend(set: &Set, lock: &Lock, up: Kids) -> Vec<(usize, Answer)> {
     let ask = |kids, wait| {
         let fops = [Fop::Lock { lock: lock.clone(), wait }, Fop::Stat { gfid: lock.gfid }];
@@ -186,26 +197,31 @@ fn contend(set: &Set, lock: &Lock, up: Kids) -> Vec<(usize, Answer)> {
     taken
 }
 
-/// Does something under a lock of every brick that is up.
+/// Runs `act` while holding `lock` on every brick in `up`.
 fn under_lock<T>(
     set: &Set,
     lock: Lock,
     up: Kids,
-    act: impl FnOnce() -> Result<T, i32>,
+    act: impl FnOnce(&Held) -> Result<T, i32>,
 ) -> Result<T, i32> {
     let held = set.lock(vec![lock])?;
-    if held.kids() & up == up { act() } else { Err(libc::ENOTCONN) }
+    // A heal bypasses the cache, so the cache is emptied when this guard is dropped.
+    let _change = set.start_change();
+    if held.kids() & up == up { act(&held) } else { Err(libc::ENOTCONN) }
 }
 
-/// The copies of an inode, one place a brick.
+/// Returns the replicas of an inode, one item per brick.
 pub(super) fn look(set: &Set, gfid: Gfid, up: Kids) -> Result<Vec<Option<Inode>>, i32> {
     let copies: Vec<Option<Inode>> =
         set.ask_inode(up, &Fop::Stat { gfid }).into_iter().map(Result::ok).collect();
     if copies.iter().flatten().next().is_none() { Err(libc::ENOENT) } else { Ok(copies) }
 }
 
-/// Takes back, on every copy, what it held of this kind against those that are healed now, and what was undecided; a
-/// healed copy takes back all that it held. What is undecided stays so until every copy was looked at. Counters that grew since `copies` were read keep the difference.
+/// Clears the counters of one kind after a heal.
+///
+/// Every replica stops blaming the healed ones, and the healed ones stop blaming any replica that
+/// is present. Dirty counters are cleared only if all replicas were examined. The values in
+/// `copies` are subtracted, so later increments are kept.
 fn clear(set: &Set, gfid: Gfid, kind: Kind, copies: &[Option<Inode>], healed: Kids) {
     let blames = Blames::new(&set.shape, copies.iter().map(Option::as_ref));
     let here = blames.present();
@@ -227,12 +243,18 @@ fn clear(set: &Set, gfid: Gfid, kind: Kind, copies: &[Option<Inode>], healed: Ki
     set.wire.exchange(here.iter().filter_map(call).collect(), &Bytes::new());
 }
 
-/// What is no file has no contents to heal, but may have been marked with everything when it came into being.
-fn clear_data(set: &Set, gfid: Gfid, up: Kids) -> Result<(), i32> {
-    let copies = look(set, gfid, up)?;
-    let blames = Blames::new(&set.shape, copies.iter().map(Option::as_ref));
-    if blames.needs(Kind::Data) {
-        clear(set, gfid, Kind::Data, &copies, blames.present());
+/// How long a manual heal waits for another healer.
+const WAIT: Duration = Duration::from_secs(10);
+
+/// Retries while another process is healing the same inode.
+pub(super) fn retry_while_busy<T>(heal: impl Fn() -> Result<T, i32>) -> Result<T, i32> {
+    let deadline = Instant::now() + WAIT;
+    loop {
+        match heal() {
+            Err(libc::EAGAIN) if Instant::now() < deadline => {
+                std::thread::sleep(Duration::from_millis(20))
+            }
+            healed => return healed,
+        }
     }
-    Ok(())
 }

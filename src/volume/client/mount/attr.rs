@@ -1,4 +1,4 @@
-//! What the volume says of an inode, in the kernel's words, and back.
+//! Converts attributes between the volume's and the kernel's representations.
 
 use std::time::UNIX_EPOCH;
 
@@ -10,12 +10,12 @@ use crate::volume::gfid::Gfid;
 use crate::volume::rpc::Iatt;
 use crate::volume::xattr::Time;
 
-/// The time that somebody asks for.
-pub fn wished(time: TimeOrNow) -> Time {
+/// Converts the time in a `setattr` request.
+pub fn requested_time(time: TimeOrNow) -> Time {
     fuse::requested_time(time).map_or_else(now, |(sec, nsec)| Time { sec, nsec })
 }
 
-/// Figures as the kernel wants them.
+/// Converts attributes for the kernel.
 pub fn attr(gfid: Gfid, iatt: &Iatt) -> FileAttr {
     let time = |time: Time| fuse::system_time(time.sec, time.nsec);
     FileAttr {
@@ -37,18 +37,18 @@ pub fn attr(gfid: Gfid, iatt: &Iatt) -> FileAttr {
     }
 }
 
-/// Another mount removed what the kernel knows by a name, and the kernel has not heard of it yet: told so (ESTALE), it looks the name up
-/// once more by itself, and makes a new file where one may be made.
+/// Maps ENOENT to ESTALE, for an inode that another mount removed after the kernel looked it up.
+/// ESTALE makes the kernel repeat the lookup, and create the file if the call allows it.
 pub fn stale(errno: i32) -> i32 {
     if errno == libc::ENOENT { libc::ESTALE } else { errno }
 }
 
-/// Figures of which only the type is known.
+/// Returns attributes with only the file type set.
 pub fn bare(kind: u32) -> FileAttr {
     attr(Gfid::default(), &Iatt { mode: kind, ..Iatt::default() })
 }
 
-/// The kind of an entry of a listing, from its `DT_DIR`.
+/// Converts a directory entry's `DT_*` type.
 pub fn kind_of(entry: u8) -> FileType {
     fuse::file_type(u32::from(entry) << 12)
 }

@@ -1,33 +1,75 @@
-//! Contents: what is opened, read, written, made safe, closed.
+//! Opens, reads, writes, flushes and closes files.
 
 use std::ffi::OsStr;
 
 use bytes::Bytes;
-use fuser::{FileAttr, FopenFlags, INodeNo, OpenFlags};
+use fuser::{FileAttr, FileHandle, FopenFlags, INodeNo, OpenFlags};
 
 use super::attr::stale;
 use super::fs::Fs;
+use super::inodes::is_writable;
 use crate::volume::client::trace::{self, Telling};
+use crate::volume::client::wire::Call;
 use crate::volume::gfid::Gfid;
-use crate::volume::rpc::{Fop, Node};
+use crate::volume::rpc::{Access, Change, Fop, Node};
 
 impl Fs {
-    pub(super) fn open_file(&self, ino: INodeNo, flags: OpenFlags) -> Result<FopenFlags, i32> {
-        let known = self.0.inodes.get(ino.0)?;
+    /// Opens a file on behalf of the user `uid`.
+    pub(super) fn open_file(
+        &self,
+        ino: INodeNo,
+        flags: OpenFlags,
+        uid: u32,
+    ) -> Result<FopenFlags, i32> {
+        let (gfid, files) = (self.gfid(ino)?, &self.0.session.files);
+        if flags.0 & libc::O_ACCMODE != libc::O_RDONLY && self.0.settings().read_only {
+            return Err(libc::EROFS);
+        }
+        // Count the descriptor first, so that the bricks keep a file that is unlinked from now on.
         self.0.inodes.open(ino.0);
-        if !self.0.session.files.may_cache() {
-            // Another mount may have removed its name since it was looked up. (ESTALE sends the kernel back to the name.)
-            self.0.session.files.stat(known.gfid).map_err(stale)?;
+        let check_and_truncate = || {
+            if !files.may_cache() {
+                // Another mount may have removed the file since the kernel looked it up.
+                self.heal_in_background(&files.stat(gfid)?);
+            }
+            if flags.0 & libc::O_TRUNC != 0 {
+                self.0.buffers.drain(gfid);
+                let mode = files.truncate(gfid, 0)?.mode;
+                if uid != 0 {
+                    self.drop_setid_bits(ino, mode)?;
+                }
+            }
+            Ok(())
+        };
+        check_and_truncate().map_err(stale).inspect_err(|_| self.close_file(ino))?;
+        self.track(gfid, Access::Open);
+        Ok(if files.may_cache() { FopenFlags::FOPEN_KEEP_CACHE } else { FopenFlags::empty() })
+    }
+
+    /// Clears setuid and setgid after an unprivileged change. The kernel leaves this to the file
+    /// system for `O_TRUNC`.
+    fn drop_setid_bits(&self, ino: INodeNo, mode: u32) -> Result<(), i32> {
+        let bits = libc::S_ISUID | if mode & libc::S_IXGRP != 0 { libc::S_ISGID } else { 0 };
+        if mode & bits != 0 {
+            let change = Change { mode: Some(mode & !bits), ..Change::default() };
+            self.0.session.files.setattr(self.gfid(ino)?, false, &change)?;
+            self.0.kernel.forget_attributes(ino.0);
         }
-        if flags.0 & libc::O_TRUNC != 0 {
-            self.0.buffers.flush(known.gfid)?;
-            self.0.session.files.truncate(known.gfid, 0).map_err(stale)?;
+        Ok(())
+    }
+
+    /// Reports an open or close to the bricks, for `volume status fd` and `volume top`.
+    pub(super) fn track(&self, gfid: Gfid, access: Access) {
+        let files = &self.0.session.files;
+        // A file may have been migrated since it was opened, and a directory is on every set.
+        let sets = match access {
+            Access::Open => files.set_of(gfid).into_iter().collect(),
+            Access::Close | Access::OpenDir => files.graph().sets.clone(),
+        };
+        for set in sets {
+            let call = |kid| Call { kid, epoch: 0, fops: vec![Fop::Track { gfid, access }] };
+            set.wire.post_later(set.wire.up().iter().map(call).collect());
         }
-        Ok(if self.0.session.files.may_cache() {
-            FopenFlags::FOPEN_KEEP_CACHE
-        } else {
-            FopenFlags::empty()
-        })
     }
 
     pub(super) fn create_file(
@@ -36,17 +78,23 @@ impl Fs {
         node: Node,
         flags: i32,
     ) -> Result<(FileAttr, FopenFlags), i32> {
+        let (gfid, uid) = (node.gfid, node.uid);
         match self.make(parent, name, node) {
-            // Another mount was faster, and both may have it.
+            // Another mount created the file first, so open that one.
             Err(libc::EEXIST) if flags & libc::O_EXCL == 0 => {
-                let attr = self.lookup_entry(parent, name)?;
-                Ok((attr, self.open_file(attr.ino, OpenFlags(flags))?))
+                // ESTALE makes the kernel look the name up again and check the file's permissions.
+                if uid != 0 {
+                    return Err(libc::ESTALE);
+                }
+                let attr = self.lookup_entry(parent, name).map_err(stale)?;
+                Ok((attr, self.open_file(attr.ino, OpenFlags(flags), uid)?))
             }
             Err(errno) => Err(errno),
             Ok(attr) => {
                 self.0.inodes.open(attr.ino.0);
-                // Who only writes needs no pages; and for each file that is written through them the kernel asks for its
-                // capabilities once.
+                self.track(gfid, Access::Open);
+                // A write-only descriptor needs no page cache. Bypassing it also saves the
+                // kernel's request for the file's capabilities.
                 let only_writes = flags & libc::O_ACCMODE == libc::O_WRONLY;
                 Ok((
                     attr,
@@ -60,9 +108,32 @@ impl Fs {
         }
     }
 
-    pub(super) fn close_file(&self, ino: INodeNo) {
+    /// Handles close(2): sends buffered writes, and releases the closing owner's locks.
+    pub(super) fn flush_file(
+        &self,
+        ino: INodeNo,
+        handle: FileHandle,
+        owner: u64,
+    ) -> Result<(), i32> {
+        let Ok(gfid) = self.gfid(ino) else { return Ok(()) };
+        let flushed = if is_writable(handle) { self.0.buffers.flush(gfid) } else { Ok(()) };
+        self.0.locks.release(&self.0.session.files, gfid, |other, _| other == owner);
+        flushed
+    }
+
+    /// Handles the end of an open file description, which owns flock(2) and OFD locks.
+    pub(super) fn release_file(&self, ino: INodeNo, handle: FileHandle) {
+        let Ok(gfid) = self.gfid(ino) else { return };
+        if is_writable(handle) {
+            self.0.buffers.drain(gfid);
+        }
+        self.0.locks.release(&self.0.session.files, gfid, |_, other| other == handle);
+        self.track(gfid, Access::Close);
+        self.close_file(ino);
+    }
+
+    fn close_file(&self, ino: INodeNo) {
         let Some(known) = self.0.inodes.close(ino.0) else { return };
-        let _ = self.0.buffers.flush(known.gfid);
         self.0.buffers.forget(known.gfid);
         if known.kept {
             self.0.session.files.close(known.gfid);
@@ -72,35 +143,38 @@ impl Fs {
 
     pub(super) fn read_file(&self, ino: INodeNo, offset: u64, size: u32) -> Result<Bytes, i32> {
         let gfid = self.gfid(ino)?;
-        self.0.buffers.flush(gfid)?;
+        self.0.buffers.drain(gfid);
         self.0.session.files.read(gfid, offset, size)
     }
 
-    /// Takes bytes to write at an offset.
     pub(super) fn write_file(
         &self,
         ino: INodeNo,
         (offset, data): (u64, &[u8]),
         flags: OpenFlags,
     ) -> Result<u32, i32> {
-        let gfid = self.gfid(ino)?;
-        let _telling = self.tell_write(gfid, offset, data.len());
-        if flags.0 & libc::O_APPEND == 0 {
+        let (gfid, files) = (self.gfid(ino)?, &self.0.session.files);
+        let _trace = self.trace_write(gfid, offset, data.len());
+        if flags.0 & libc::O_APPEND != 0 {
+            // If another mount has appended, `offset` is out of date. The kernel learns the real
+            // size with its next request for the attributes.
+            self.0.buffers.flush(gfid)?;
+            files.append(gfid, &Bytes::copy_from_slice(data))?;
+        } else if self.0.settings().write_behind {
             self.0.buffers.write(gfid, offset, data)?;
         } else {
-            // The kernel takes it that this is at `offset`; if another mount was faster it is not, and the kernel sees that at its next look.
             self.0.buffers.flush(gfid)?;
-            self.0.session.files.append(gfid, &Bytes::copy_from_slice(data))?;
+            files.write(gfid, offset, &Bytes::copy_from_slice(data))?;
         }
-        // O_SYNC and O_DSYNC: not answered before it is safe.
+        // O_SYNC includes the O_DSYNC bit.
         if flags.0 & libc::O_DSYNC != 0 {
             self.sync_all(gfid, flags.0 & libc::O_SYNC != libc::O_SYNC)?;
         }
         u32::try_from(data.len()).map_err(|_| libc::EINVAL)
     }
 
-    /// A write begins, and is told if somebody watches.
-    fn tell_write(&self, gfid: Gfid, offset: u64, size: usize) -> Option<Telling> {
+    /// Starts the trace of a write, if the world is being watched.
+    fn trace_write(&self, gfid: Gfid, offset: u64, size: usize) -> Option<Telling> {
         let session = &self.0.session;
         let telling = session.teller.begin(&session.files.graph().volume.name)?;
         trace::step("vfs", "way-write", || {
@@ -112,6 +186,18 @@ impl Fs {
         });
         trace::step("fuse", "way-fuse", || vec![("fop", "WRITE".into())]);
         Some(telling)
+    }
+
+    pub(super) fn allocate(
+        &self,
+        ino: INodeNo,
+        offset: u64,
+        length: u64,
+        mode: i32,
+    ) -> Result<(), i32> {
+        let gfid = self.gfid(ino)?;
+        self.0.buffers.flush(gfid)?;
+        self.0.session.files.fallocate(gfid, offset, length, mode).map(drop)
     }
 
     pub(super) fn sync_all(&self, gfid: Gfid, data: bool) -> Result<(), i32> {

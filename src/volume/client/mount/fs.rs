@@ -1,5 +1,4 @@
-//! FUSE requests → operations on the tree. Decides nothing: the operations themselves are in [`super::names`],
-//! [`super::contents`], [`super::listing`], [`super::xattrs`].
+//! Translates FUSE requests into calls of the other modules of the mount.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
@@ -11,23 +10,27 @@ use bytes::Bytes;
 use fuser::{
     Errno, FileAttr, FileHandle, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
     KernelConfig, LockOwner, OpenFlags, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
-    ReplyDirectory, ReplyDirectoryPlus, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite,
-    ReplyXattr, Request, TimeOrNow, WriteFlags,
+    ReplyDirectory, ReplyDirectoryPlus, ReplyEmpty, ReplyEntry, ReplyLock, ReplyOpen, ReplyStatfs,
+    ReplyWrite, ReplyXattr, Request, TimeOrNow, WriteFlags,
 };
 
-use super::Mounted;
-use super::attr::wished;
+use super::attr::requested_time;
 use super::inodes::name as blob;
+use super::{Mounted, Ttl, locks};
 use crate::fuse::{reply_empty, reply_xattr};
-use crate::volume::rpc::Change;
+use crate::volume::rpc::{Access, Change, FileLock, Node};
 
 /// The file system that the kernel talks to.
 pub struct Fs(pub Arc<Mounted>);
 
 const MAX_WRITE: u32 = 1 << 20;
 
-/// What the kernel is asked for; what an older one does not have, it does without.
-const WANTED: [InitFlags; 9] = [
+/// The FUSE features to request. Older kernels lack some of them.
+const WANTED: [InitFlags; 12] = [
+    InitFlags::FUSE_POSIX_LOCKS,
+    InitFlags::FUSE_FLOCK_LOCKS,
+    // The umask does not apply under a default ACL.
+    InitFlags::FUSE_DONT_MASK,
     InitFlags::FUSE_ASYNC_READ,
     InitFlags::FUSE_BIG_WRITES,
     InitFlags::FUSE_DO_READDIRPLUS,
@@ -39,7 +42,7 @@ const WANTED: [InitFlags; 9] = [
     InitFlags::FUSE_ASYNC_DIO,
 ];
 
-/// Answers with what came of a request, or with its error.
+/// Replies with a request's result, or with its error.
 macro_rules! answer {
     ($reply:ident, $outcome:expr, $found:pat => $answer:expr) => {
         match $outcome {
@@ -51,16 +54,28 @@ macro_rules! answer {
 
 impl Fs {
     fn entry(&self, reply: ReplyEntry, outcome: Result<FileAttr, i32>) {
-        answer!(reply, outcome, attr => reply.entry(&self.0.ttl(), &attr, Generation(0)));
+        entry(reply, outcome.map(|attr| (attr, self.0.ttl())));
+    }
+
+    fn lock_request(
+        &self,
+        ino: INodeNo,
+        handle: FileHandle,
+        owner: LockOwner,
+        (start, end, kind, pid): (u64, u64, i32, u32),
+    ) -> Result<locks::Request, i32> {
+        let lock = FileLock { start, end, exclusive: kind == libc::F_WRLCK, pid };
+        let is_unlock = kind == libc::F_UNLCK;
+        Ok(locks::Request { gfid: self.gfid(ino)?, owner: owner.0, handle, lock, is_unlock })
     }
 
     fn attributes(&self, reply: ReplyAttr, outcome: Result<FileAttr, i32>) {
-        answer!(reply, outcome, attr => reply.attr(&self.0.ttl(), &attr));
+        answer!(reply, outcome, attr => reply.attr(&self.0.ttl().attribute, &attr));
     }
 }
 
-/// Answers with nothing but success or failure.
-pub(super) fn empty(reply: ReplyEmpty, outcome: Result<(), i32>) {
+/// Replies with success or an error only.
+fn empty(reply: ReplyEmpty, outcome: Result<(), i32>) {
     reply_empty(reply, outcome.map_err(Errno::from_i32));
 }
 
@@ -68,10 +83,20 @@ fn data(reply: ReplyData, outcome: Result<Bytes, i32>) {
     answer!(reply, outcome, bytes => reply.data(&bytes));
 }
 
+fn entry(reply: ReplyEntry, outcome: Result<(FileAttr, Ttl), i32>) {
+    match outcome {
+        Ok((attr, ttl)) => reply.entry_with_ttls(&ttl.attribute, &ttl.entry, &attr, Generation(0)),
+        Err(errno) => reply.error(Errno::from_i32(errno)),
+    }
+}
+
 impl Filesystem for Fs {
     fn init(&mut self, _req: &Request, config: &mut KernelConfig) -> std::io::Result<()> {
         for flag in WANTED {
             let _ = config.add_capabilities(flag);
+        }
+        if self.0.options.acl {
+            let _ = config.add_capabilities(InitFlags::FUSE_POSIX_ACL);
         }
         let _ = config.set_max_write(MAX_WRITE);
         let _ = config.set_max_readahead(1 << 20);
@@ -85,7 +110,7 @@ impl Filesystem for Fs {
     }
 
     fn lookup(&self, _req: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
-        answer!(reply, self.lookup_disputed(parent, name), (attr, ttl) => reply.entry(&ttl, &attr, Generation(0)));
+        entry(reply, self.lookup_with_ttl(parent, name));
     }
 
     fn forget(&self, _req: &Request, ino: INodeNo, nlookup: u64) {
@@ -118,8 +143,8 @@ impl Filesystem for Fs {
             mode,
             uid,
             gid,
-            atime: atime.map(wished),
-            mtime: mtime.map(wished),
+            atime: atime.map(requested_time),
+            mtime: mtime.map(requested_time),
             ctime: None,
         };
         self.attributes(reply, self.set_attributes(ino, change, size));
@@ -135,11 +160,11 @@ impl Filesystem for Fs {
         parent: INodeNo,
         name: &OsStr,
         mode: u32,
-        _umask: u32,
+        umask: u32,
         rdev: u32,
         reply: ReplyEntry,
     ) {
-        self.entry(reply, self.make(parent, name, self.node(req, mode, rdev, Bytes::new())));
+        self.entry(reply, self.make(parent, name, Node { rdev, ..self.node(req, mode, umask) }));
     }
 
     fn mkdir(
@@ -148,11 +173,11 @@ impl Filesystem for Fs {
         parent: INodeNo,
         name: &OsStr,
         mode: u32,
-        _umask: u32,
+        umask: u32,
         reply: ReplyEntry,
     ) {
         let mode = libc::S_IFDIR | (mode & 0o7777);
-        self.entry(reply, self.make(parent, name, self.node(req, mode, 0, Bytes::new())));
+        self.entry(reply, self.make(parent, name, self.node(req, mode, umask)));
     }
 
     fn unlink(&self, _req: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
@@ -177,7 +202,11 @@ impl Filesystem for Fs {
         let target = Bytes::copy_from_slice(target.as_os_str().as_bytes());
         self.entry(
             reply,
-            self.make(parent, link_name, self.node(req, libc::S_IFLNK | 0o777, 0, target)),
+            self.make(
+                parent,
+                link_name,
+                Node { target, ..self.node(req, libc::S_IFLNK | 0o777, 0) },
+            ),
         );
     }
 
@@ -205,14 +234,9 @@ impl Filesystem for Fs {
         self.entry(reply, self.link_entry(ino, newparent, newname));
     }
 
-    fn open(&self, _req: &Request, ino: INodeNo, flags: OpenFlags, reply: ReplyOpen) {
-        match self.open_file(ino, flags) {
-            Ok(how) => reply.opened(FileHandle(0), how),
-            Err(errno) => {
-                self.close_file(ino);
-                reply.error(Errno::from_i32(errno));
-            }
-        }
+    fn open(&self, req: &Request, ino: INodeNo, flags: OpenFlags, reply: ReplyOpen) {
+        let handle = self.0.inodes.new_handle(flags.0);
+        answer!(reply, self.open_file(ino, flags, req.uid()), how => reply.opened(handle, how));
     }
 
     fn create(
@@ -221,13 +245,14 @@ impl Filesystem for Fs {
         parent: INodeNo,
         name: &OsStr,
         mode: u32,
-        _umask: u32,
+        umask: u32,
         flags: i32,
         reply: ReplyCreate,
     ) {
-        let node = self.node(req, libc::S_IFREG | (mode & 0o7777), 0, Bytes::new());
+        let node = self.node(req, libc::S_IFREG | (mode & 0o7777), umask);
         let made = self.create_file((parent, name), node, flags);
-        answer!(reply, made, (attr, how) => reply.created(&self.0.ttl(), &attr, Generation(0), FileHandle(0), how));
+        let (ttl, handle) = (self.0.ttl().both(), self.0.inodes.new_handle(flags));
+        answer!(reply, made, (attr, how) => reply.created(&ttl, &attr, Generation(0), handle, how));
     }
 
     fn read(
@@ -256,31 +281,85 @@ impl Filesystem for Fs {
         _lock_owner: Option<LockOwner>,
         reply: ReplyWrite,
     ) {
-        answer!(reply, self.write_file(ino, (offset, data), flags), written => reply.written(written));
+        let written = self.write_file(ino, (offset, data), flags);
+        answer!(reply, written, written => reply.written(written));
     }
 
     fn flush(
         &self,
         _req: &Request,
         ino: INodeNo,
-        _fh: FileHandle,
-        _owner: LockOwner,
+        fh: FileHandle,
+        owner: LockOwner,
         reply: ReplyEmpty,
     ) {
-        empty(reply, self.gfid(ino).and_then(|gfid| self.0.buffers.flush(gfid)));
+        empty(reply, self.flush_file(ino, fh, owner.0));
+    }
+
+    fn fallocate(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        _fh: FileHandle,
+        offset: u64,
+        length: u64,
+        mode: i32,
+        reply: ReplyEmpty,
+    ) {
+        empty(reply, self.allocate(ino, offset, length, mode));
+    }
+
+    fn getlk(
+        &self,
+        _req: &Request,
+        ino: INodeNo,
+        fh: FileHandle,
+        owner: LockOwner,
+        start: u64,
+        end: u64,
+        kind: i32,
+        pid: u32,
+        reply: ReplyLock,
+    ) {
+        let request = self.lock_request(ino, fh, owner, (start, end, kind, pid));
+        match request.and_then(|request| self.test_lock(request)) {
+            Ok(Some(lock)) => {
+                let kind = if lock.exclusive { libc::F_WRLCK } else { libc::F_RDLCK };
+                reply.locked(lock.start, lock.end, kind, lock.pid);
+            }
+            Ok(None) => reply.locked(0, 0, libc::F_UNLCK, 0),
+            Err(errno) => reply.error(Errno::from_i32(errno)),
+        }
+    }
+
+    fn setlk(
+        &self,
+        req: &Request,
+        ino: INodeNo,
+        fh: FileHandle,
+        owner: LockOwner,
+        start: u64,
+        end: u64,
+        kind: i32,
+        pid: u32,
+        sleep: bool,
+        reply: ReplyEmpty,
+    ) {
+        let request = self.lock_request(ino, fh, owner, (start, end, kind, pid));
+        answer!(reply, request, request => self.set_lock(request, sleep.then(|| req.pid()), reply));
     }
 
     fn release(
         &self,
         _req: &Request,
         ino: INodeNo,
-        _fh: FileHandle,
+        fh: FileHandle,
         _flags: OpenFlags,
         _owner: Option<LockOwner>,
         _flush: bool,
         reply: ReplyEmpty,
     ) {
-        self.close_file(ino);
+        self.release_file(ino, fh);
         reply.ok();
     }
 
@@ -295,9 +374,9 @@ impl Filesystem for Fs {
         empty(reply, self.gfid(ino).and_then(|gfid| self.sync_all(gfid, datasync)));
     }
 
-    fn opendir(&self, _req: &Request, _ino: INodeNo, _flags: OpenFlags, reply: ReplyOpen) {
-        let number = self.0.inodes.keep_listing(None, vec![]);
-        reply.opened(FileHandle(number), FopenFlags::empty());
+    fn opendir(&self, _req: &Request, ino: INodeNo, flags: OpenFlags, reply: ReplyOpen) {
+        self.gfid(ino).into_iter().for_each(|gfid| self.track(gfid, Access::OpenDir));
+        reply.opened(self.0.inodes.new_handle(flags.0), FopenFlags::empty());
     }
 
     fn readdir(

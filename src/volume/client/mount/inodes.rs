@@ -1,46 +1,52 @@
-//! What the kernel calls by number.
+//! Maps the kernel's inode numbers and file handles to the volume's objects.
 
 use parking_lot::Mutex;
 use std::collections::HashMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 
 use bytes::Bytes;
+use fuser::FileHandle;
 
 use crate::volume::gfid::Gfid;
+use crate::volume::rpc::Entry;
 
 /// An inode that the kernel knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Known {
     pub gfid: Gfid,
     pub is_dir: bool,
-    /// How often the kernel was told of it.
+    /// The kernel's lookup count.
     lookups: u64,
-    /// How many descriptors are open.
+    /// The number of open descriptors.
     pub open: u32,
-    /// Its last name is gone, and it is kept for those descriptors.
+    /// True if the file was unlinked and the bricks keep it for those descriptors.
     pub kept: bool,
 }
 
-/// The entries of an open directory, as they were when it was first read.
-pub type Listing = std::sync::Arc<Vec<crate::volume::rpc::Entry>>;
+/// The entries of an open directory at the time it was first read.
+pub type Listing = Arc<Vec<Entry>>;
 
 #[derive(Debug, Default)]
 pub struct Inodes {
     by_number: Mutex<HashMap<u64, Known>>,
-    open: std::sync::atomic::AtomicUsize,
-    listings: Mutex<(u64, HashMap<u64, Listing>)>,
+    open: AtomicUsize,
+    handles: AtomicU64,
+    listings: Mutex<HashMap<u64, Listing>>,
 }
 
 impl Inodes {
-    pub fn new() -> Self {
+    /// Creates a table in which inode 1 is the directory `root`.
+    pub fn new(root: Gfid) -> Self {
         let inodes = Self::default();
-        inodes.learn(Gfid::ROOT, true);
+        inodes.learn(1, root, true);
         inodes
     }
 
-    /// The kernel is told of an inode.
-    pub fn learn(&self, gfid: Gfid, is_dir: bool) {
+    /// Counts one lookup of an inode by the kernel.
+    pub fn learn(&self, number: u64, gfid: Gfid, is_dir: bool) {
         let fresh = Known { gfid, is_dir, lookups: 0, open: 0, kept: false };
-        self.by_number.lock().entry(gfid.ino()).or_insert(fresh).lookups += 1;
+        self.by_number.lock().entry(number).or_insert(fresh).lookups += 1;
     }
 
     pub fn forget(&self, number: u64, times: u64) {
@@ -57,54 +63,59 @@ impl Inodes {
         self.by_number.lock().get(&number).copied().ok_or(libc::ESTALE)
     }
 
-    pub fn open(&self, number: u64) {
-        self.open.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
-        self.with(number, |k| k.open += 1);
+    pub fn numbers(&self) -> Vec<u64> {
+        self.by_number.lock().keys().copied().collect()
     }
 
-    /// A descriptor is closed; gives the inode if it was the last one.
+    pub fn open(&self, number: u64) {
+        self.open.fetch_add(1, Relaxed);
+        self.with(number, |known| known.open += 1);
+    }
+
+    /// Counts a closed descriptor. Returns the inode if that was its last one.
     pub fn close(&self, number: u64) -> Option<Known> {
-        self.open.fetch_sub(1, std::sync::atomic::Ordering::Relaxed);
-        let last = |k: &mut Known| {
-            k.open = k.open.saturating_sub(1);
-            (k.open == 0).then_some(*k)
+        self.open.fetch_sub(1, Relaxed);
+        let last = |known: &mut Known| {
+            known.open = known.open.saturating_sub(1);
+            (known.open == 0).then_some(*known)
         };
         self.with(number, last).flatten()
     }
 
     pub fn any_open(&self) -> bool {
-        self.open.load(std::sync::atomic::Ordering::Relaxed) > 0
+        self.open.load(Relaxed) > 0
     }
 
     pub fn with<T>(&self, number: u64, act: impl FnOnce(&mut Known) -> T) -> Option<T> {
         self.by_number.lock().get_mut(&number).map(act)
     }
 
-    /// Keeps a listing for an open directory.
-    pub fn keep_listing(
-        &self,
-        number: Option<u64>,
-        entries: Vec<crate::volume::rpc::Entry>,
-    ) -> u64 {
-        let mut listings = self.listings.lock();
-        let number = number.unwrap_or_else(|| {
-            listings.0 += 1;
-            listings.0
-        });
-        listings.1.insert(number, entries.into());
-        number
+    /// Returns an unused file handle. Its lowest bit records whether it is open for writing.
+    pub fn new_handle(&self, flags: i32) -> FileHandle {
+        let is_writable = flags & libc::O_ACCMODE != libc::O_RDONLY;
+        FileHandle(self.handles.fetch_add(2, Relaxed) | u64::from(is_writable))
     }
 
-    pub fn listing(&self, number: u64) -> Option<Listing> {
-        self.listings.lock().1.get(&number).cloned()
+    pub fn keep_listing(&self, handle: u64, entries: Vec<Entry>) -> Listing {
+        let listing = Arc::new(entries);
+        self.listings.lock().insert(handle, listing.clone());
+        listing
     }
 
-    pub fn drop_listing(&self, number: u64) {
-        self.listings.lock().1.remove(&number);
+    pub fn listing(&self, handle: u64) -> Option<Listing> {
+        self.listings.lock().get(&handle).cloned()
+    }
+
+    pub fn drop_listing(&self, handle: u64) {
+        self.listings.lock().remove(&handle);
     }
 }
 
-/// A name as the bricks take it.
+pub fn is_writable(handle: FileHandle) -> bool {
+    handle.0 & 1 == 1
+}
+
+/// Converts a name for the brick protocol.
 pub fn name(name: &std::ffi::OsStr) -> Bytes {
     Bytes::copy_from_slice(std::os::unix::ffi::OsStrExt::as_bytes(name))
 }

@@ -1,4 +1,4 @@
-//! Listings of directories: taken whole when a directory is first read, then handed out piece by piece.
+//! Directory listings. A directory is fetched whole on its first read, and then served in pieces.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
@@ -11,7 +11,7 @@ use super::attr::{attr, bare, kind_of};
 use super::fs::Fs;
 use crate::volume::rpc::{Entry, Inode};
 
-/// A directory itself and its parent, by name and offset.
+/// The entries `.` and `..`, with their offsets.
 const DOTS: [(&str, u64); 2] = [(".", 1), ("..", 2)];
 
 impl Fs {
@@ -21,12 +21,13 @@ impl Fs {
         }
         let gfid = self.gfid(ino)?;
         let entries = self.0.session.files.readdir(gfid, true)?;
-        self.0.inodes.keep_listing(Some(fh), entries);
-        self.0.inodes.listing(fh).ok_or(libc::EBADF)
+        Ok(self.0.inodes.keep_listing(fh, entries))
     }
 
-    /// The inode of an entry of a listing, and how long it may be believed. A listing comes from one copy: what copies may
-    /// dispute, and a directory that is on several sets, is looked up, and what cannot be (split-brain) is told by its name alone.
+    /// Returns an entry's inode and how long the kernel may cache it.
+    ///
+    /// A listing comes from one replica, so an entry is looked up again if that replica may be stale
+    /// or the entry is a directory on several sets. An entry in split-brain is listed by name only.
     fn listed(&self, dir: INodeNo, entry: &Entry) -> (Option<Inode>, Duration) {
         let whole = |i: &Inode| !i.iatt.is_dir() || self.0.session.files.graph().sets.len() == 1;
         let clean = |i: &Inode| i.blame.is_empty() && !self.0.buffers.is_dirty(i.gfid);
@@ -35,11 +36,11 @@ impl Fs {
             .as_ref()
             .filter(|i| whole(i) && clean(i) && self.0.session.files.may_cache());
         if let Some(inode) = sure {
-            return (Some(inode.clone()), self.0.ttl());
+            return (Some(inode.clone()), self.0.ttl().both());
         }
         let looked = self.gfid(dir).and_then(|dir| self.0.session.files.lookup(dir, &entry.name));
-        match looked.and_then(|found| self.fresh(found)) {
-            Ok(inode) => (Some(inode), self.0.ttl()),
+        match looked.and_then(|found| self.with_buffered(found)) {
+            Ok(inode) => (Some(inode), self.0.ttl().both()),
             Err(_) => (None, Duration::ZERO),
         }
     }
@@ -92,14 +93,14 @@ impl Fs {
                 break;
             }
             if let Some(inode) = inode {
-                self.0.inodes.learn(inode.gfid, inode.iatt.is_dir());
+                self.0.inodes.learn(inode.gfid.ino(), inode.gfid, inode.iatt.is_dir());
             }
         }
         Ok(())
     }
 }
 
-/// How many entries of a listing come before an offset.
+/// Returns the number of listed entries that precede an offset.
 fn seen(offset: u64) -> usize {
     usize::try_from(offset.saturating_sub(2)).unwrap_or(usize::MAX)
 }

@@ -1,43 +1,74 @@
-//! Names and figures: what is looked up, made, moved, removed.
+//! Looks up, creates, renames and removes names, and reads and sets attributes.
 
 use std::ffi::OsStr;
-use std::time::Duration;
+use std::sync::atomic::Ordering::SeqCst;
 
 use bytes::Bytes;
 use fuser::{FileAttr, INodeNo, RenameFlags, Request};
 
+use super::Ttl;
 use super::attr::{attr, stale};
 use super::fs::Fs;
 use super::inodes::name as blob;
 use crate::volume::client::connection::now;
+use crate::volume::client::heal;
 use crate::volume::client::trace::{self, Telling};
 use crate::volume::gfid::Gfid;
-use crate::volume::rpc::{Change, Iatt, Inode, Node};
+use crate::volume::rpc::{Change, Iatt, Inode, Node, UNMASKED_MODE};
 
 impl Fs {
     pub(super) fn gfid(&self, ino: INodeNo) -> Result<Gfid, i32> {
         self.0.inodes.get(ino.0).map(|k| k.gfid)
     }
 
-    /// The kernel is told of an inode.
-    pub(super) fn told(&self, inode: &Inode) -> FileAttr {
-        self.0.inodes.learn(inode.gfid, inode.iatt.is_dir());
+    /// Counts a lookup of an inode, and returns its attributes for the kernel's reply.
+    pub(super) fn register(&self, inode: &Inode) -> FileAttr {
+        self.0.inodes.learn(inode.gfid.ino(), inode.gfid, inode.iatt.is_dir());
         attr(inode.gfid, &inode.iatt)
     }
 
     pub(super) fn lookup_entry(&self, parent: INodeNo, name: &OsStr) -> Result<FileAttr, i32> {
+        if name.len() > 255 {
+            return Err(libc::ENAMETOOLONG);
+        }
         let found = self.0.session.files.lookup(self.gfid(parent)?, &blob(name))?;
-        let inode = self.fresh(found)?;
-        Ok(self.told(&inode))
+        self.heal_in_background(&found);
+        let inode = self.with_buffered(found)?;
+        Ok(self.register(&inode))
     }
 
-    /// The same with how long it may be believed: what copies dispute has a name, by which a person may ask about it, and no
-    /// attributes.
-    pub(super) fn lookup_disputed(
+    /// Starts healing an inode if a replica is blamed and the `cluster.*-self-heal` options ask
+    /// mounts to heal. A mount heals one inode at a time.
+    pub(super) fn heal_in_background(&self, inode: &Inode) {
+        let mut blames = inode.blame.iter().filter(|(slot, _)| slot != "dirty").peekable();
+        let Some(Ok(set)) = blames.peek().map(|_| self.0.session.files.set_of(inode.gfid)) else {
+            return;
+        };
+        let is_wanted = blames
+            .any(|(_, pending)| set.tuning.mount_heals.iter().any(|kind| pending.get(*kind) > 0));
+        if !is_wanted || set.ready_to_heal().is_err() || self.0.is_healing.swap(true, SeqCst) {
+            return;
+        }
+        let (mounted, gfid) = (self.0.clone(), inode.gfid);
+        let started = std::thread::Builder::new().name("heal".into()).spawn(move || {
+            // If this fails, the next lookup or the self-heal daemon tries again.
+            if let Ok(healed) = heal::inode(&set, gfid, None) {
+                healed.tell(&mounted.session, &set, gfid);
+            }
+            mounted.is_healing.store(false, SeqCst);
+        });
+        if started.is_err() {
+            self.0.is_healing.store(false, SeqCst);
+        }
+    }
+
+    /// Looks up a name, and returns how long the kernel may cache it. A file in metadata split-brain
+    /// is still found, so that the user can inspect and resolve it.
+    pub(super) fn lookup_with_ttl(
         &self,
         parent: INodeNo,
         name: &OsStr,
-    ) -> Result<(FileAttr, Duration), i32> {
+    ) -> Result<(FileAttr, Ttl), i32> {
         match self.lookup_entry(parent, name) {
             Ok(attr) => Ok((attr, self.0.ttl())),
             Err(libc::EIO) => {
@@ -47,26 +78,26 @@ impl Fs {
                     .files
                     .identity(self.gfid(parent)?, &blob(name))
                     .ok_or(libc::EIO)?;
-                Ok((self.told(&known), Duration::ZERO))
+                Ok((self.register(&known), Ttl::default()))
             }
             Err(errno) => Err(errno),
         }
     }
 
-    /// An inode whose figures count what is still in memory here.
-    pub(super) fn fresh(&self, inode: Inode) -> Result<Inode, i32> {
+    /// Returns an inode whose attributes include this mount's buffered writes.
+    pub(super) fn with_buffered(&self, inode: Inode) -> Result<Inode, i32> {
         if !self.0.buffers.is_dirty(inode.gfid) {
             return Ok(inode);
         }
-        self.0.buffers.flush(inode.gfid)?;
+        self.0.buffers.drain(inode.gfid);
         self.0.session.files.stat(inode.gfid)
     }
 
     pub(super) fn stat(&self, ino: INodeNo) -> Result<FileAttr, i32> {
         let gfid = self.gfid(ino)?;
-        self.0.buffers.flush(gfid)?;
+        self.0.buffers.drain(gfid);
         match self.0.session.files.stat(gfid) {
-            // Copies dispute the attributes: GlusterFS's mount shows those of one of them, and does nothing with the file.
+            // In a metadata split-brain, GlusterFS shows one replica's attributes but refuses access.
             Err(libc::EIO) => {
                 let copy = self.0.session.files.set_of(gfid)?.any_copy(gfid).ok_or(libc::EIO)?;
                 Ok(attr(gfid, &copy.iatt))
@@ -75,21 +106,32 @@ impl Fs {
         }
     }
 
-    /// Something new, as its maker wants it.
-    pub(super) fn node(&self, req: &Request, mode: u32, rdev: u32, target: Bytes) -> Node {
-        let (gfid, time) = (Gfid::random(), now());
-        Node { gfid, mode, uid: req.uid(), gid: req.gid(), rdev, target, time, xattrs: vec![] }
+    /// Returns a request to create a file for the calling process.
+    pub(super) fn node(&self, req: &Request, mode: u32, umask: u32) -> Node {
+        // The umask does not apply if the parent has a default ACL, which only the bricks know.
+        let unmasked =
+            (Bytes::from_static(UNMASKED_MODE), Bytes::copy_from_slice(&mode.to_be_bytes()));
+        Node {
+            gfid: Gfid::clustered(),
+            mode: mode & !(umask & 0o777),
+            uid: req.uid(),
+            gid: req.gid(),
+            rdev: 0,
+            target: Bytes::new(),
+            time: now(),
+            xattrs: if mode & libc::S_IFMT == libc::S_IFLNK { vec![] } else { vec![unmasked] },
+        }
     }
 
     pub(super) fn make(&self, parent: INodeNo, name: &OsStr, node: Node) -> Result<FileAttr, i32> {
         let parent = self.gfid(parent)?;
-        let _telling = self.tell_make(name, &node);
+        let _trace = self.trace_make(name, &node);
         let made = self.0.session.files.make(parent, &blob(name), node)?;
-        Ok(self.told(&made))
+        Ok(self.register(&made))
     }
 
-    /// Something new is made, and that is told if somebody watches.
-    fn tell_make(&self, name: &OsStr, node: &Node) -> Option<Telling> {
+    /// Starts the trace of a creation, if the world is being watched.
+    fn trace_make(&self, name: &OsStr, node: &Node) -> Option<Telling> {
         let teller = &self.0.session.teller;
         let telling = teller.begin(&self.0.session.files.graph().volume.name)?;
         let (call, kind) = match node.mode & libc::S_IFMT {
@@ -114,7 +156,7 @@ impl Fs {
         let known = self.0.inodes.get(ino.0)?;
         let files = &self.0.session.files;
         if !known.is_dir {
-            self.0.buffers.flush(known.gfid)?;
+            self.0.buffers.drain(known.gfid);
         }
         let mut iatt = None;
         if let Some(size) = size {
@@ -123,7 +165,7 @@ impl Fs {
         if change != Change::default() {
             let change = Change { ctime: Some(now()), ..change };
             let after = files.setattr(known.gfid, known.is_dir, &change).map_err(stale)?;
-            // Attributes come from any copy; the size from one with contents.
+            // The reply may come from a replica with stale data, so get the size separately.
             let size =
                 iatt.map_or_else(|| files.stat(known.gfid).map(|f| f.iatt.size), |i| Ok(i.size))?;
             iatt = Some(Iatt { size, ..after });
@@ -132,8 +174,9 @@ impl Fs {
         Ok(attr(known.gfid, &iatt))
     }
 
-    /// What was removed or overwritten stays with those who have it open here.
-    fn keeps(&self, parent: Gfid, name: &Bytes) -> Option<u64> {
+    /// Returns the inode number of the file with this name if the file must outlive the name,
+    /// because it is open here and has no other name.
+    fn must_keep(&self, parent: Gfid, name: &Bytes) -> Option<u64> {
         if !self.0.inodes.any_open() {
             return None;
         }
@@ -143,7 +186,7 @@ impl Fs {
         self.0.inodes.get(number).ok().filter(|k| last && k.open > 0).map(|_| number)
     }
 
-    fn kept(&self, number: Option<u64>) {
+    fn mark_kept(&self, number: Option<u64>) {
         if let Some(number) = number {
             self.0.inodes.with(number, |k| k.kept = true);
         }
@@ -151,9 +194,9 @@ impl Fs {
 
     pub(super) fn remove(&self, parent: INodeNo, name: &OsStr) -> Result<(), i32> {
         let (parent, name) = (self.gfid(parent)?, blob(name));
-        let kept = self.keeps(parent, &name);
+        let kept = self.must_keep(parent, &name);
         self.0.session.files.unlink(parent, &name, kept.is_some())?;
-        self.kept(kept);
+        self.mark_kept(kept);
         Ok(())
     }
 
@@ -175,9 +218,9 @@ impl Fs {
         {
             return Err(libc::EEXIST);
         }
-        let kept = self.keeps(to, &newname);
+        let kept = self.must_keep(to, &newname);
         self.0.session.files.rename((from, &name), (to, &newname), kept.is_some())?;
-        self.kept(kept);
+        self.mark_kept(kept);
         Ok(())
     }
 
@@ -188,8 +231,8 @@ impl Fs {
         newname: &OsStr,
     ) -> Result<FileAttr, i32> {
         let (gfid, parent) = (self.gfid(ino)?, self.gfid(newparent)?);
-        self.0.buffers.flush(gfid)?;
+        self.0.buffers.drain(gfid);
         let linked = self.0.session.files.link(gfid, parent, &blob(newname))?;
-        Ok(self.told(&linked))
+        Ok(self.register(&linked))
     }
 }

@@ -1,10 +1,12 @@
-//! Write-behind: small writes are answered when they are in memory, and sent as large ones.
+//! Write-behind: acknowledges writes from memory and sends them to the bricks in large pieces.
 //!
-//! The promise: what was written before an fsync or a close that succeeded is on the bricks.
+//! Data is on the bricks once an fsync or a close has succeeded. If sending fails, the error is
+//! reported by the next write, fsync or close.
 
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::thread::JoinHandle;
 
 use bytes::Bytes;
 
@@ -12,10 +14,10 @@ use crate::volume::client::session::Session;
 use crate::volume::client::trace::{self, Told};
 use crate::volume::gfid::Gfid;
 
-/// The most that is kept of a file.
+/// The most data that is buffered per file, besides one piece that is being sent.
 const PIECE: usize = 1 << 20;
 
-/// What is written and not sent yet, of all files.
+/// The unsent writes of all files.
 pub struct Buffers {
     session: Arc<Session>,
     files: Mutex<HashMap<Gfid, Arc<Mutex<Buffer>>>>,
@@ -26,7 +28,26 @@ struct Buffer {
     offset: u64,
     data: Vec<u8>,
     /// The trace of the last write.
-    told: Option<Told>,
+    trace: Option<Told>,
+    /// The thread that is sending the previous piece.
+    sending: Option<JoinHandle<Result<(), i32>>>,
+    /// The error of an earlier piece that no writer has been told about.
+    error: Option<i32>,
+}
+
+impl Buffer {
+    fn is_dirty(&self) -> bool {
+        !self.data.is_empty() || self.sending.is_some()
+    }
+
+    fn wait(&mut self) {
+        let sent = self.sending.take().map(|thread| thread.join().unwrap_or(Err(libc::EIO)));
+        self.error = self.error.or(sent.and_then(Result::err));
+    }
+
+    fn take_error(&mut self) -> Result<(), i32> {
+        self.error.take().map_or(Ok(()), Err)
+    }
 }
 
 impl Buffers {
@@ -34,56 +55,88 @@ impl Buffers {
         Self { session, files: Mutex::default() }
     }
 
-    /// Takes bytes to write.
+    /// Buffers a write.
     ///
     /// # Errors
-    /// Of this write or those before it; ENOTCONN if there is nobody to write to.
+    /// The error of an earlier write, or ENOTCONN without quorum.
     pub fn write(&self, gfid: Gfid, offset: u64, data: &[u8]) -> Result<(), i32> {
         self.session.files.set_of(gfid)?.ready()?;
         let buffer = self.files.lock().entry(gfid).or_default().clone();
         let mut buffer = buffer.lock();
-        if buffer.offset + buffer.data.len() as u64 != offset
-            || buffer.data.len() + data.len() > PIECE
-        {
-            self.send(gfid, &mut buffer)?;
+        let is_contiguous = buffer.offset + buffer.data.len() as u64 == offset;
+        if !is_contiguous || buffer.data.len() + data.len() > PIECE {
+            let in_background = is_contiguous;
+            self.send(gfid, &mut buffer, in_background);
             buffer.offset = offset;
         }
+        buffer.take_error()?;
         buffer.data.extend_from_slice(data);
-        buffer.told = trace::told();
+        buffer.trace = trace::told();
         trace::step("write-behind", "way-buffered", Vec::new);
-        if buffer.data.len() < PIECE { Ok(()) } else { self.send(gfid, &mut buffer) }
-    }
-
-    fn send(&self, gfid: Gfid, buffer: &mut Buffer) -> Result<(), i32> {
-        let data = Bytes::from(std::mem::take(&mut buffer.data));
-        if data.is_empty() {
-            return Ok(());
+        if buffer.data.len() >= PIECE {
+            self.send(gfid, &mut buffer, true);
         }
-        let _telling = self.session.teller.resume(buffer.told.take());
-        trace::step("write-behind", "way-sends", || vec![("size", data.len().to_string())]);
-        self.session.files.write(gfid, buffer.offset, &data).map(drop)
+        buffer.take_error()
     }
 
+    /// Sends the buffered data after the previous piece. Sending in the background lets a program
+    /// that streams fill the next piece meanwhile.
+    fn send(&self, gfid: Gfid, buffer: &mut Buffer, in_background: bool) {
+        buffer.wait();
+        if buffer.data.is_empty() {
+            return;
+        }
+        let (session, offset, told) = (self.session.clone(), buffer.offset, buffer.trace.take());
+        let data = Bytes::from(std::mem::take(&mut buffer.data));
+        let send = move || {
+            let _trace = session.teller.resume(told);
+            trace::step("write-behind", "way-sends", || vec![("size", data.len().to_string())]);
+            session.files.write(gfid, offset, &data).map(drop)
+        };
+        if in_background {
+            buffer.sending = std::thread::Builder::new().spawn(send.clone()).ok();
+        }
+        if buffer.sending.is_none() {
+            buffer.error = buffer.error.or(send().err());
+        }
+    }
+
+    fn with<T: Default>(&self, gfid: Gfid, act: impl FnOnce(&mut Buffer) -> T) -> T {
+        let buffer = self.files.lock().get(&gfid).cloned();
+        buffer.map(|buffer| act(&mut buffer.lock())).unwrap_or_default()
+    }
+
+    /// Sends a file's buffered data on behalf of a reader. An error is kept for the writer.
+    pub fn drain(&self, gfid: Gfid) {
+        self.with(gfid, |buffer| self.send(gfid, buffer, false));
+    }
+
+    /// Sends a file's buffered data on behalf of a writer, and reports any error since the last
+    /// report.
     pub fn flush(&self, gfid: Gfid) -> Result<(), i32> {
-        let buffer = self.files.lock().get(&gfid).cloned();
-        buffer.map_or(Ok(()), |buffer| self.send(gfid, &mut buffer.lock()))
+        self.drain(gfid);
+        self.with(gfid, |buffer| buffer.error.take()).map_or(Ok(()), Err)
     }
 
-    /// Whether something of a file is not on the bricks yet.
+    /// Returns true if some of a file's data is not on the bricks yet.
     pub fn is_dirty(&self, gfid: Gfid) -> bool {
-        let buffer = self.files.lock().get(&gfid).cloned();
-        buffer.is_some_and(|buffer| !buffer.lock().data.is_empty())
+        self.with(gfid, |buffer| buffer.is_dirty())
     }
 
-    /// Nobody has the file open any more.
+    /// Drops the buffer of a closed file, unless the file has been opened and written again.
     pub fn forget(&self, gfid: Gfid) {
-        self.files.lock().remove(&gfid);
+        let mut files = self.files.lock();
+        let is_idle = |buffer: &Arc<Mutex<Buffer>>| {
+            let is_clean = |buffer: &Buffer| !buffer.is_dirty() && buffer.error.is_none();
+            Arc::strong_count(buffer) == 1 && is_clean(&buffer.lock())
+        };
+        if files.get(&gfid).is_some_and(is_idle) {
+            files.remove(&gfid);
+        }
     }
 
     pub fn flush_all(&self) {
         let all: Vec<Gfid> = self.files.lock().keys().copied().collect();
-        for gfid in all {
-            let _ = self.flush(gfid);
-        }
+        all.into_iter().for_each(|gfid| self.drain(gfid));
     }
 }

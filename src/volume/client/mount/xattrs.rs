@@ -1,4 +1,4 @@
-//! Extended attributes: those of users, and the virtual ones that tell about the volume.
+//! Reads and writes extended attributes: the users' own, and the virtual ones.
 
 use std::ffi::OsStr;
 
@@ -21,11 +21,18 @@ impl Fs {
     ) -> Result<(), i32> {
         let known = self.0.inodes.get(ino.0)?;
         let (gfid, key) = (known.gfid, blob(name));
+        if let Some(outcome) = virtual_xattrs::set(&self.0.session, gfid, &key, value) {
+            self.0.kernel.forget_attributes(ino.0);
+            return outcome;
+        }
         if xattr::is_internal(&key) {
             return Err(libc::EPERM);
         }
         let fop = Fop::Setxattr { gfid, key, value: Bytes::copy_from_slice(value), flags };
-        self.0.session.files.metadata(gfid, known.is_dir, &fop).map(drop)
+        self.0.session.files.metadata(gfid, known.is_dir, &fop)?;
+        // Setting an ACL also changes the mode.
+        self.0.kernel.forget_attributes(ino.0);
+        Ok(())
     }
 
     pub(super) fn get_xattr(&self, ino: INodeNo, name: &OsStr) -> Result<Bytes, i32> {
@@ -33,7 +40,7 @@ impl Fs {
         if let Some(value) = virtual_xattrs::get(&self.0.session.files, gfid, &key) {
             return value;
         }
-        // Nobody stores these; asking the bricks at every write would cost a round trip each.
+        // The kernel asks for capabilities on every write, which would cost a round trip each.
         if &key[..] == b"security.capability" || xattr::is_internal(&key) {
             return Err(libc::ENODATA);
         }
