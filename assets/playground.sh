@@ -1,6 +1,8 @@
 # Sets up the playground inside its world: five Raft nodes, a union and a replica 3 volume.
 # It runs on every visit until it has succeeded once, so each step tolerates an earlier attempt.
 set -e
+# `terrarium raft watch` uses the same screen, with only the student's nodes.
+[ "${TERRARIUM_WORLD:-}" != own-node ] || exec lab nodes 3
 ready=/srv/.playground-ready
 [ ! -e $ready ] || exit 0
 

@@ -23,11 +23,12 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("world", &["raft", "union", "volume", "container"]),
     ("sandbox", &["world"]),
     ("keeper", &["sandbox", "world"]),
+    ("own_node", &["world", "raft"]),
     ("lab", &["world", "raft", "union", "volume"]),
     ("diagram", &["world", "lab", "raft", "union", "volume", "container"]),
     ("settings", &["world", "diagram"]),
     ("tui", &["diagram", "settings", "world", "lab", "raft", "union", "volume", "container"]),
-    ("report", &["world", "lab", "tui", "diagram", "raft", "union", "volume", "container"]),
+    ("report", &["world", "lab", "diagram", "raft", "union", "volume", "container"]),
 ];
 
 /// Names that pure modules must not use: clocks, sockets, files, threads, randomness and the async

@@ -143,3 +143,32 @@ fn a_broken_program_gets_one_clear_failure_and_leaves_nothing_behind() {
     assert_eq!(processes_with(&marker), Vec::<i32>::new());
     assert_eq!(failure(&test(&home, &[], &["no-such-interpreter"]))["rule"], "cannot-start");
 }
+
+/// `raft watch` starts the screen on this world, with the same environment.
+#[test]
+fn a_watched_cluster_survives_the_loss_of_its_leader() {
+    if !has_tools(&["python3"]) {
+        return;
+    }
+    let home = workspace();
+    let options = r#"{"wall_clock":false,"mapping":{},"stage":"startup","seed":1}"#;
+    let stages =
+        ["run", "--", "terrarium", "raft", "stages", ".", options, "--", "python3", "raft.py"];
+    let startup: Value =
+        serde_json::from_slice(&home.terrarium(stages).output().unwrap().stdout).unwrap();
+    let command = ["python3", "raft.py"].map(std::ffi::OsString::from);
+    let setup = serde_json::json!({
+        "dir": home.work(), "command": command, "folders": [], "dialect": startup["dialect"],
+    });
+    let script = r#"
+        request() { until for n in n1 n2 n3; do lab client $n "$@" 2>/dev/null && return; done; do :; done; }
+        request SET x 5
+        old=$(lab status | awk '$2 == "leader" { print $1; exit }')
+        lab kill $old; request GET x; lab start $old
+        until lab log $old | grep -q 'GET x'; do request GET x >/dev/null; done
+        pgrep -fc '^python3 raft.py'"#;
+    let mut run = home.terrarium(["run", "--world", "own-node", "--nodes", "3", "--"]);
+    run.args(["timeout", "120", "bash", "-c", script]).env("TERRARIUM_OWN_NODE", setup.to_string());
+    let output = run.output().unwrap();
+    assert_eq!(out(&output), "OK\n5\n3\n", "{}", err(&output));
+}

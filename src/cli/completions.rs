@@ -7,7 +7,9 @@ use std::process::ExitCode;
 use clap::{Arg, Command, CommandFactory, Parser};
 use clap_complete::Shell;
 
-use super::{demo, doctor, enter, grade, labs, moment, node, raft, report, run, worlds};
+use super::{
+    demo, doctor, enter, export, grade, labs, moment, node, raft, report, run, screen, worlds,
+};
 use crate::tools::args::{language, parse, translated};
 use crate::tools::output::{fail, say, texts};
 
@@ -57,6 +59,8 @@ fn program() -> Command {
         grade::Args::command(),
         labs::Args::command(),
         raft::Args::command(),
+        export::Args::command(),
+        screen::PlaygroundArgs::command(),
         node::Arguments::command(),
         crate::tools::gluster::glusterfsd::BrickArguments::command(),
         Args::command(),

@@ -13,6 +13,7 @@ mod completions;
 mod demo;
 mod doctor;
 mod enter;
+mod export;
 mod find;
 mod grade;
 mod internal;
@@ -55,6 +56,7 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("grade", grade::main, "grade submissions"),
     ("lab", labs::main, "list, create, lint and test labs"),
     ("raft", raft::main, "write and test your own Raft node"),
+    ("export", export::main, "write the homework as a script for a real machine"),
     ("node", node::main, "run one Raft node manually"),
     ("brick", tools::gluster::glusterfsd::brick, "run one brick of a volume manually"),
     ("completions", completions::main, "print the completion script for a shell"),

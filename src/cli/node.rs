@@ -9,6 +9,7 @@ use std::process::ExitCode;
 use clap::Parser;
 
 use crate::i18n::Message;
+use crate::own_node::adapter::{self, Setup};
 use crate::raft::server::{self, Options, disk::Disk, status};
 
 /// Run one Raft node.
@@ -45,6 +46,9 @@ pub(super) struct Arguments {
     /// Print a stopped node's persistent state as JSON and exit
     #[arg(long)]
     show_log: bool,
+    /// Run the student's program that `terrarium raft watch` was given
+    #[arg(long, hide = true)]
+    own: bool,
 }
 
 fn peer(text: &str) -> Result<(String, SocketAddr), Message> {
@@ -62,7 +66,12 @@ fn speed(text: &str) -> Result<f64, Message> {
 
 pub fn main(args: &[OsString]) -> ExitCode {
     let arguments: Arguments = super::parse("terrarium node", args);
-    let outcome = if arguments.show_log { show_log(&arguments) } else { run(arguments) };
+    if let Some(setup) = Setup::of_environment().filter(|_| arguments.own) {
+        let outcome = adapter::run(options(arguments), setup);
+        return outcome.map_or_else(|error| super::fail("node", &error, 5), |()| ExitCode::SUCCESS);
+    }
+    let outcome =
+        if arguments.show_log { show_log(&arguments) } else { server::run(options(arguments)) };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
@@ -81,12 +90,12 @@ fn show_log(arguments: &Arguments) -> Result<(), server::Error> {
     Ok(())
 }
 
-fn run(arguments: Arguments) -> Result<(), server::Error> {
+fn options(arguments: Arguments) -> Options {
     let Arguments { name, bind, peers, data, client_port, peer_port, seed, speed, frozen, .. } =
         arguments;
     let (Some(name), Some(bind)) = (name, bind) else { unreachable!("clap requires both") };
     let peers: BTreeMap<String, SocketAddr> =
         peers.into_iter().filter(|(peer, _)| *peer != name).collect();
     let seed = seed.unwrap_or_else(rand::random);
-    server::run(Options { name, bind, client_port, peer_port, peers, data, seed, speed, frozen })
+    Options { name, bind, client_port, peer_port, peers, data, seed, speed, frozen }
 }

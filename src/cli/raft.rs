@@ -4,6 +4,7 @@ mod results;
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader, Write};
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode, Stdio};
 use std::time::{Duration, SystemTime};
@@ -13,6 +14,7 @@ use clap::{Parser, Subcommand};
 use self::results::Results;
 use crate::files::{self, FileError, Problem};
 use crate::i18n::Message;
+use crate::own_node::adapter::{self, Setup};
 use crate::own_node::fields::Mapping;
 use crate::own_node::starter::Language;
 use crate::own_node::suite::{self, Options, Stage, StageResult};
@@ -41,6 +43,8 @@ enum Action {
     },
     /// Test a node stage by stage, and name the rule that it breaks.
     Test(TestArgs),
+    /// Run three copies of a node on the screen, where you can inject faults.
+    Watch(NodeArgs),
     /// Runs the stages inside a world and prints each result as a line of JSON.
     #[command(hide = true)]
     Stages {
@@ -65,18 +69,24 @@ struct TestArgs {
     /// Do not offer the node the deterministic mode.
     #[arg(long)]
     wall_clock: bool,
-    /// A YAML file with the node's own names for Raft's fields.
-    #[arg(long, value_name = "FILE")]
-    mapping: Option<PathBuf>,
-    /// Make another host folder readable to the node. Can be repeated.
-    #[arg(long, value_name = "DIR")]
-    see: Vec<PathBuf>,
     /// Print the result as JSON.
     #[arg(long)]
     json: bool,
     /// Test again whenever a file in the current folder changes.
     #[arg(long)]
     watch: bool,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(clap::Args)]
+struct NodeArgs {
+    /// A YAML file with the node's own names for Raft's fields.
+    #[arg(long, value_name = "FILE")]
+    mapping: Option<PathBuf>,
+    /// Make another host folder readable to the node. Can be repeated.
+    #[arg(long, value_name = "DIR")]
+    see: Vec<PathBuf>,
     /// The command that starts one node.
     #[arg(last = true, required = true)]
     command: Vec<OsString>,
@@ -89,8 +99,9 @@ pub(super) fn main(args: &[OsString]) -> ExitCode {
             Err(error) => fail("raft new", &error, 1),
         },
         Action::Stages { dir, options, command } => run_stages(&dir, &options, &command),
+        Action::Watch(node) => watch(&node).unwrap_or_else(|code| code),
         Action::Test(args) => loop {
-            let code = test(&args);
+            let code = test(&args).unwrap_or_else(|code| code);
             if !args.watch {
                 return code;
             }
@@ -127,34 +138,57 @@ fn read_mapping(path: &Path) -> Result<Mapping, Message> {
     })
 }
 
-fn test(args: &TestArgs) -> ExitCode {
-    let mapping = match args.mapping.as_deref().map(read_mapping).transpose() {
-        Ok(mapping) => mapping.unwrap_or_default(),
-        Err(error) => return fail("raft test", &error, 2),
-    };
+fn test(args: &TestArgs) -> Result<ExitCode, ExitCode> {
     let seed = args.seed.unwrap_or_else(|| rand::random::<u16>().into());
-    let options =
-        Options { mapping, stage: args.stage, seed, runs: args.runs, wall_clock: args.wall_clock };
+    let TestArgs { stage, runs, wall_clock, .. } = *args;
     let mut results = Results::new(seed, args.json);
-    match start_stages(args, &options) {
-        Err(error) => fail("raft test", &error, 3),
-        Ok(mut child) => {
-            let lines = child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines());
-            let stages =
-                lines.map_while(|line| serde_json::from_str::<StageResult>(&line.ok()?).ok());
-            stages.for_each(|stage| results.add(stage));
-            // Otherwise the child has already said why the world could not be opened.
-            if child.wait().is_ok_and(|status| status.success()) {
-                results.finish()
-            } else {
-                ExitCode::from(3)
-            }
-        }
+    let options = Options { mapping: Mapping::new(), stage, seed, runs, wall_clock };
+    stages(&args.node, options, |stage| results.add(stage))?;
+    Ok(results.finish())
+}
+
+/// Learns the node's dialect, and then replaces this process with the screen.
+fn watch(node: &NodeArgs) -> Result<ExitCode, ExitCode> {
+    if is_inside() {
+        return Err(fail("raft watch", &Message::new("inside-already"), 2));
     }
+    let options = Options { stage: Some(Stage::Startup), ..Options::default() };
+    let (mut results, mut dialect) = (Results::new(options.seed, false), None);
+    stages(node, options, |stage| {
+        dialect = stage.failure.is_none().then(|| stage.dialect.clone());
+        results.add(stage);
+    })?;
+    let Some(dialect) = dialect else { return Ok(results.finish()) };
+    let open_screen = || -> std::io::Result<()> {
+        let dir = std::env::current_dir()?;
+        let folders = [needed_folders(&node.command, &dir, false), node.see.clone()].concat();
+        let setup = Setup { dir, command: node.command.clone(), folders, dialect };
+        let mut screen = Command::new(own_exe().map_err(std::io::Error::other)?);
+        screen.args(["playground", "--reset"]).env(adapter::SETUP, serde_json::to_string(&setup)?);
+        Err(screen.exec())
+    };
+    open_screen().map(|()| ExitCode::SUCCESS).map_err(|error| fail("raft watch", &error, 5))
+}
+
+/// Runs the stages in a child process and passes each result to `report`. On failure, prints the
+/// error and returns the exit code.
+fn stages(
+    node: &NodeArgs,
+    mut options: Options,
+    report: impl FnMut(StageResult),
+) -> Result<(), ExitCode> {
+    if let Some(path) = &node.mapping {
+        options.mapping = read_mapping(path).map_err(|error| fail("raft", &error, 2))?;
+    }
+    let mut child = start_stages(node, &options).map_err(|error| fail("raft", &error, 3))?;
+    let lines = child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines());
+    lines.map_while(|line| serde_json::from_str(&line.ok()?).ok()).for_each(report);
+    // A child that fails has already said why the world could not be opened.
+    if child.wait().is_ok_and(|status| status.success()) { Ok(()) } else { Err(ExitCode::from(3)) }
 }
 
 /// Starts `raft stages` in a new world, or directly if this process is already in one.
-fn start_stages(args: &TestArgs, options: &Options) -> std::io::Result<std::process::Child> {
+fn start_stages(args: &NodeArgs, options: &Options) -> std::io::Result<std::process::Child> {
     let here = std::env::current_dir()?;
     let mut command = Command::new(own_exe().map_err(std::io::Error::other)?);
     if !is_inside() {

@@ -31,12 +31,14 @@ use super::doctor::explain;
 use super::fail;
 use crate::i18n::Message;
 use crate::lab::Course;
+use crate::own_node::adapter::Setup;
 use crate::sandbox::{
     Error, Result, While, enter, inherited, launch, machines, own_exe, probe, world_folder,
     world_folder::Place,
 };
 use crate::settings::Settings;
 use crate::tui::host::{Entrance, Reply, Request};
+use crate::world::OWN_NODE_WORLD;
 use crate::world::wire::{read_frame, write_frame};
 
 /// A screen that crashes within this time of starting is not restarted.
@@ -46,7 +48,12 @@ const SHUTDOWN_WAIT: Duration = Duration::from_secs(3);
 
 /// Returns the name of a lab's world.
 pub fn world_of(lab: &str) -> String {
-    format!("lab-{lab}")
+    if watched_node(lab).is_some() { OWN_NODE_WORLD.into() } else { format!("lab-{lab}") }
+}
+
+/// Returns the student's node if `terrarium raft watch` has put it in the playground's place.
+fn watched_node(lab: &str) -> Option<Setup> {
+    Setup::of_environment().filter(|_| lab == crate::tui::playground::ID)
 }
 
 /// Runs the supervisor and passes `args` to the screen. With `loopback`, Raft labs may run directly
@@ -165,7 +172,12 @@ impl Supervisor {
             ));
         }
         let lock = place.claim().map_err(explain)?;
-        let spec = launch::Spec { place, seed: rand::random(), work: None, see: Vec::new() };
+        let folders = watched_node(lab).map(|setup| setup.folders).unwrap_or_default();
+        let see = folders
+            .iter()
+            .map(|folder| crate::sandbox::allowed_folders::to_read(folder))
+            .collect::<Result<_>>()?;
+        let spec = launch::Spec { place, seed: rand::random(), work: None, see };
         let (opened, entrance) = self.open_world(lab, &spec)?;
         self.worlds
             .insert(lab.into(), OpenWorld { opened, _lock: lock, entrance: entrance.clone() });

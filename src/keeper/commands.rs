@@ -200,6 +200,9 @@ impl Keeper {
         }
         args.extend(["--data".into(), self.node_data(name)]);
         args.extend(["--seed".into(), seed.wrapping_add(number).to_string()]);
+        if self.see(|world| world.name == crate::world::OWN_NODE_WORLD) {
+            args.push("--own".into());
+        }
         Ok(args)
     }
 

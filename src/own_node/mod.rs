@@ -11,8 +11,10 @@
 //! * [`faults`] runs a cluster under random faults while the [`monitor`] checks Raft's properties
 //!   and [`history`] checks linearizability. [`shrink`] minimises a failing run.
 //! * [`suite`] runs the stages, whose results are [`finding`]s.
-//! * [`observe`] turns messages into the events that the screen draws.
+//! * [`observe`] turns messages into the events that the screen draws. [`adapter`] and its
+//!   [`sockets`] run the node live in a world.
 
+pub(crate) mod adapter;
 mod cluster;
 mod dialect;
 mod faults;
@@ -27,5 +29,6 @@ mod peers;
 mod process;
 mod scripts;
 mod shrink;
+mod sockets;
 pub(crate) mod starter;
 pub(crate) mod suite;

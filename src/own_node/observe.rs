@@ -45,6 +45,17 @@ impl Observer {
         }
     }
 
+    /// Returns the fields that `lab status` and `lab log` show.
+    pub fn status(&self) -> Value {
+        let last = self.log.last();
+        serde_json::json!({
+            "role": self.role, "term": self.term, "voted_for": self.voted_for, "leader": self.leader,
+            "commit": self.commit, "applied": self.commit, "entries": self.log,
+            "last_index": last.map_or(0, |entry| entry.index),
+            "last_term": last.map_or(0, |entry| entry.term),
+        })
+    }
+
     pub fn input(&mut self, dialect: &Dialect, sent: &Sent) -> Vec<RaftEvent> {
         match dialect.parse(sent) {
             Rpc::Vote { .. } | Rpc::Append(_) => {

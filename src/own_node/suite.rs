@@ -38,7 +38,7 @@ pub(crate) enum Stage {
     Random,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Options {
     /// Do not offer the deterministic mode.
     pub wall_clock: bool,
@@ -62,6 +62,8 @@ pub(crate) struct StageResult {
     pub failure: Option<Failure>,
     /// The number of inputs that nodes processed.
     pub steps: u64,
+    /// The node's dialect as JSON, in the result of the start-up stage.
+    pub dialect: serde_json::Value,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -101,6 +103,7 @@ pub(crate) fn run(command: &[OsString], options: &Options, mut report: impl FnMu
         notes: Vec::new(),
         failure: None,
         steps: 0,
+        dialect: serde_json::Value::Null,
     };
     let mut suite = Suite {
         options,
@@ -120,7 +123,14 @@ pub(crate) fn run(command: &[OsString], options: &Options, mut report: impl FnMu
         let failure = suite.run_stage(stage).err().map(|finding| suite.failure(finding));
         let (result, has_failed) =
             (std::mem::replace(&mut suite.result, empty(stage)), failure.is_some());
-        report(StageResult { stage, failure, steps: suite.cluster.steps - steps, ..result });
+        let dialect = serde_json::json!((stage == Stage::Startup).then_some(&suite.dialect));
+        report(StageResult {
+            stage,
+            failure,
+            dialect,
+            steps: suite.cluster.steps - steps,
+            ..result
+        });
         if has_failed {
             break;
         }

@@ -33,7 +33,7 @@ mod pane_id;
 mod pane_order;
 pub mod panes;
 pub mod picture;
-mod playground;
+pub(crate) mod playground;
 pub mod presenter;
 pub mod pty;
 

@@ -49,6 +49,9 @@ pub const NODES: usize = 9;
 /// The number of storage servers: `server1`, `server2`, …
 pub const SERVERS: usize = 4;
 
+/// The name of the world whose Raft nodes are a student's own program.
+pub(crate) const OWN_NODE_WORLD: &str = "own-node";
+
 /// Set in the environment of a lab check, so that attaching to a container creates no event.
 pub const UNSEEN: &str = "TERRARIUM_UNSEEN";
 

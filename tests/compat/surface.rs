@@ -46,3 +46,4 @@ macro_rules! release {
 }
 
 release!(version_2, "c42274f1");
+release!(version_1, "9d4259f");

@@ -113,3 +113,7 @@ help-completions = 输出 shell 的命令补全脚本
 help-completions-shell = shell 的名称
 cli-not-provided = Terrarium 未提供这个命令
 cli-lang = 选择语言并保存该设置
+help-export = 将作业导出为可在真实机器上运行的脚本
+help-export-real = 用于你拥有 root 权限的 Debian 或 Ubuntu 机器
+help-export-lang = 脚本注释的语言 [默认：当前语言]
+help-export-file = 要写入的文件 [默认：标准输出]

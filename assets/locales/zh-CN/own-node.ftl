@@ -109,3 +109,8 @@ own-linearizable-cas = { $node } 接受了期望键 { $key } 的值为 { $value 
 own-no-progress = 三个节点在无故障的网络中 30 秒内未能完成客户端的写入。节点必须自己选出 leader 并保存数据，不能使用 Maelstrom 的 lin-kv 服务。
 own-no-progress-in-majority = 一个节点被隔离后，另外两个节点在 30 秒内未能完成客户端的写入。第 2 节：相互连通的多数节点必须保持可用。
 own-no-progress-after-faults = 故障已经结束，但集群在 30 秒内未能完成客户端的写入。图 2 Leaders：应重试 AppendEntries，并在被拒绝后减小 nextIndex。
+
+help-raft-watch = 在界面中运行节点的三个副本，并可注入故障
+help-raft-watch-mapping = { help-raft-test-mapping }
+help-raft-watch-see = { help-raft-test-see }
+help-raft-watch-command = { help-raft-test-command }

@@ -25,7 +25,7 @@ pub mod driver;
 mod input;
 mod legacy;
 mod log_line;
-mod peers;
+pub(crate) mod peers;
 pub(crate) mod resp;
 pub mod status;
 pub mod telemetry;

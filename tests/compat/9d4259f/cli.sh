@@ -4,6 +4,7 @@ mklab() { local d; d=$(mktemp -d -p .)/mine; mkdir $d
   printf '%s\n' 'schema: 1' 'picture: cluster' 'world: {nodes: 3}' 'steps:' '  - id: one' '    points: 5' '    checks:' "      - $1" '    solve:' '      - kill leader' >$d/lab.yaml
   printf '%s\n' 'title: Mine' 'about: Mine.' 'steps:' '  one:' '    title: One' '    goal: Kill the leader.' '    hints: [a, b, c]' '    debrief: Done.' | tee $d/en.yaml >$d/zh-CN.yaml
   "$T" lab lint $d; }; export -f mklab
+ck cli.export-real '"$T" export --real h.sh --lang en; bash -n h.sh; grep -q gluster h.sh'
 ck cli.brick-verb 'has "--volume" "$T" brick --help'
 ck cli.lab-list-json 'has raft-election "$T" lab list --json; "$T" lab list --json | jq -e .'
 ck cli.lab-lint-json '"$T" lab lint --json'
