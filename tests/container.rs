@@ -1,32 +1,62 @@
-//! Containers from outside: the `lxc-*` commands in a world, as root and as an ordinary user, on real namespaces.
+//! Containers end to end: the `lxc-*` commands in a world, as root and as an ordinary user.
 
+#[path = "container/commands.rs"]
+mod commands;
 mod common;
+#[path = "container/images.rs"]
+mod images;
+#[path = "container/packages.rs"]
+mod packages;
 
 use common::{Home, Who, err, everybody, out, processes_with, wait_until};
 
-/// A script in a fresh world that has the container `c1` (style `busybox`), running; its output.
+/// Runs a script in a new world in which the BusyBox container `c1` is running. Returns its output.
 fn with_c1(who: Who, script: &str) -> String {
     let home = Home::of(who);
     let output = home.run(&format!(
         "lxc-create -t busybox -n c1 >/dev/null && lxc-start -n c1 && {{ {script}\n}}"
     ));
-    let said = out(&output) + &err(&output);
-    assert!(!said.contains("failed to start"), "{who:?}: {said}");
-    said
+    let text = out(&output) + &err(&output);
+    assert!(!text.contains("failed to start"), "{who:?}: {text}");
+    text
 }
 
-/// Whether the machine has BusyBox, of which small containers are made; says so if it has not.
+/// Returns true if the host has BusyBox. Otherwise it reports the test as skipped.
 fn has_busybox() -> bool {
     let has = std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
         .any(|dir| dir.join("busybox").exists());
     if !has {
-        eprintln!("skipped: no busybox");
+        common::skip::skip("the host has no busybox");
     }
     has
 }
 
-/// The homework's part (d), block by block, with the wrong turn: a base that is only `=ro` cannot be written; with a
-/// writable branch it can, the base stays as it was to the byte, and what is new lies in the branch.
+/// Runs a script in a new world for each user. Checks its standard output, and that its standard
+/// error contains each of `errors`.
+fn check(script: &str, expected: &str, errors: &[&str]) {
+    everybody().into_iter().for_each(|who| check_as(who, script, expected, errors));
+}
+
+fn check_as(who: Who, script: &str, expected: &str, errors: &[&str]) {
+    let output = Home::of(who).run(&format!("{PRELUDE}\n{script}"));
+    let stderr = err(&output);
+    assert_eq!(out(&output), expected, "{who:?}: {stderr}");
+    for error in errors {
+        assert!(stderr.contains(error), "{who:?}: no `{error}` in {stderr}");
+    }
+}
+
+/// Shell functions for the scripts. `make NAME LINE…` creates a BusyBox container with more config
+/// lines, `on NAME SCRIPT` runs a script in it, and `await COMMAND` repeats until it succeeds.
+const PRELUDE: &str = r#"
+    make() { lxc-create -q -t busybox -n $1; c=$1; shift; printf '%s\n' "$@" >>/var/lib/lxc/$c/config; }
+    on() { lxc-attach -n $1 -- sh -c "$2"; }
+    await() { timeout 60 sh -c "until $1; do sleep 0.02; done" >/dev/null || echo "never: $1"; }
+"#;
+
+/// Part (d) of the homework, including its trap. A root with only an `=ro` branch cannot be
+/// written. With a writable branch it can: the base image stays identical, and the changes go to
+/// the branch.
 #[test]
 fn the_homework_part_d() {
     for who in everybody() {
@@ -56,22 +86,22 @@ fn the_homework_part_d() {
             test "$before" = "$(sum)" && echo unchanged
             "#,
         );
-        let (seen, wrong) = (out(&output), err(&output));
-        let row = "aufstest2 RUNNING 0         -      -    -    false        \n";
-        assert!(seen.contains(row), "{who:?}: {seen}{wrong}");
+        let (seen, stderr) = (out(&output), err(&output));
+        let row = "aufstest2 RUNNING 0         -      10.0.3.10 -    false        \n";
+        assert!(seen.contains(row), "{who:?}: {seen}{stderr}");
         assert!(
-            wrong.contains("Read-only file system") && seen.contains("first 1"),
-            "{who:?}: {seen}{wrong}"
+            stderr.contains("Read-only file system") && seen.contains("first 1"),
+            "{who:?}: {seen}{stderr}"
         );
         let after = seen.split("first 1").nth(1).unwrap();
         let wanted = "new\naufstest2\nsecond 0\naufstest2/writable/etc:\n.wh.issue\n\naufstest2/writable/root:\nnew\nunchanged\n";
-        assert_eq!(after.trim_start(), wanted, "{who:?}: {wrong}");
+        assert_eq!(after.trim_start(), wanted, "{who:?}: {stderr}");
     }
 }
 
-/// A container is a machine of its own: host name, processes from 1, network, and nothing of the world's processes.
+/// A container has its own host name, process ids and network, and sees no process of the world.
 #[test]
-fn a_machine_of_its_own() {
+fn a_container_is_a_separate_machine() {
     for who in everybody() {
         let seen = with_c1(
             who,
@@ -80,13 +110,13 @@ fn a_machine_of_its_own() {
              for ns in user mnt pid uts ipc net; do
                test $(lxc-attach -n c1 -- readlink /proc/self/ns/$ns) != $(readlink /proc/self/ns/$ns) || echo shared $ns; done",
         );
-        assert_eq!(seen, "c1\ninit\nlo\nNoNewPrivs:\t0\nlxc\n0\n", "{who:?}");
+        assert_eq!(seen, "c1\ninit\neth0\nlo\nNoNewPrivs:\t0\nlxc\n0\n", "{who:?}");
     }
 }
 
-/// A container that was started a moment ago is stopped by its signal too: it waits until somebody heeds it.
+/// `lxc-stop` waits until a newly started init has installed its signal handler.
 #[test]
-fn a_container_that_has_just_begun_is_stopped() {
+fn a_newly_started_container_can_be_stopped() {
     let home = Home::of(Who::User);
     let output = home.run(
         r#"lxc-create -t busybox -n c1 > /dev/null
@@ -96,9 +126,9 @@ fn a_container_that_has_just_begun_is_stopped() {
     assert_eq!(out(&output), "0\nSTOPPED\n", "{}", err(&output));
 }
 
-/// What was tried to get out: each attempt fails, as root of the container, and nothing is changed outside.
+/// Root in a container cannot use devices, unmask `/proc` and `/sys`, or see the world.
 #[test]
-fn there_is_no_way_out() {
+fn root_in_a_container_is_confined() {
     if !has_busybox() {
         return;
     }
@@ -127,7 +157,7 @@ fn there_is_no_way_out() {
             try reboot -f
             try kill -0 2000000
             try ls /proc/1/fd/999
-            ls /dev | grep -v -e '^tty$' -e '^pt' -e '^std' -e '^fd$' | tr '\n' ' '
+            ls /dev | grep -v -e '^console$' -e '^tty[12]*$' -e '^pt' -e '^std' -e '^fd$' | tr '\n' ' '
             grep CapBnd /proc/self/status
 E
             lxc-attach -n c1 -- sh /escape
@@ -147,7 +177,9 @@ E
     }
 }
 
-/// Exit codes are the command's own; 127 there is none, 126 cannot be run, 128 and the signal; a container that does not run is 1.
+/// `lxc-attach` exits with the command's code: 127 if it does not exist, 126 if it cannot be
+/// executed, and 128 plus the signal if it is killed. It exits with 1 if the container is not
+/// running.
 #[test]
 fn exit_codes() {
     for who in everybody() {
@@ -161,18 +193,20 @@ fn exit_codes() {
              lxc-stop -r -n c1; echo $?; lxc-info -n c1 -s -H
              lxc-destroy -n c1 2>/dev/null; echo $?
              lxc-stop -k -n c1; echo $?; lxc-stop -n c1 2>/dev/null; echo $?
-             lxc-execute -n c1 -- true 2>/dev/null; echo $?
+             lxc-execute -n c1 -- sh -c 'echo pid $$; exit 9'; echo $?
              lxc-info -n other 2>/dev/null; echo $?
              lxc-destroy -n c1; echo $?; lxc-ls",
         );
-        assert_eq!(seen, "0\n7\n137\n127\n126\n1\n0\n0\nRUNNING\n1\n0\n2\n3\n1\n0\n", "{who:?}");
+        assert_eq!(
+            seen, "0\n7\n137\n127\n126\n1\n0\n0\nRUNNING\n1\n0\n2\npid 2\n9\n1\n0\n",
+            "{who:?}"
+        );
     }
 }
 
-/// Killed with -9, each part ends what depends on it and nothing else: pid 1 its container, the monitor too; and it can be
-/// started again.
+/// Killing init or the monitor stops that container and nothing else, and it can be started again.
 #[test]
-fn kill_9_of_each_part() {
+fn killing_init_or_the_monitor_stops_the_container() {
     for who in everybody() {
         let seen = with_c1(
             who,
@@ -187,7 +221,7 @@ fn kill_9_of_each_part() {
     }
 }
 
-/// `reboot` inside begins the container again; `poweroff` ends it.
+/// `reboot` in a container restarts it, and `poweroff` stops it.
 #[test]
 fn a_container_is_rebooted_from_inside() {
     for who in everybody() {
@@ -203,9 +237,9 @@ fn a_container_is_rebooted_from_inside() {
     }
 }
 
-/// As many processes as a container can make stay in its box: the world can still look at it and end it.
+/// A container that reaches its process limit can still be queried and stopped.
 #[test]
-fn a_crowd_of_processes_stays_in_its_box() {
+fn the_number_of_processes_is_limited() {
     for who in everybody() {
         let seen = with_c1(
             who,
@@ -217,10 +251,10 @@ fn a_crowd_of_processes_stays_in_its_box() {
     }
 }
 
-/// A folder of the world in the container, by the line that part (c) of the homework writes; and the errors of that line
-/// say what is wrong.
+/// The mount entry from part (c) of the homework binds a directory of the world, and its errors
+/// explain what is wrong.
 #[test]
-fn a_mount_entry() {
+fn a_mount_entry_binds_a_directory() {
     for who in everybody() {
         let home = Home::of(who);
         let output = home.run(
@@ -235,29 +269,29 @@ fn a_mount_entry() {
              (cat base; echo 'lxc.colour = red'; echo 'lxc.apparmor.profile = generated') > /var/lib/lxc/c1/config; lxc-start -n c1",
         );
         assert_eq!(out(&output), "text\nmore\n", "{who:?}: {}", err(&output));
-        let said = err(&output);
+        let text = err(&output);
         for words in [
             "bind /no/such to /x in the container: No such file",
-            "leaves the container",
-            "lxc.colour: not known here, left out",
-            "lxc.apparmor.profile: not known here, left out",
+            "is outside the container",
+            "lxc.colour is not an LXC key",
+            "lxc.apparmor.profile is not supported here",
         ] {
-            assert!(said.contains(words), "{who:?}: no `{words}` in {said}");
+            assert!(text.contains(words), "{who:?}: no `{words}` in {text}");
         }
     }
 }
 
-/// Two containers on one bridge see each other and the world's machines, by the addresses that they were given; the bridge keeps its own.
+/// Two containers on one bridge reach each other and the servers, and the bridge keeps its MAC
+/// address.
 #[test]
-fn a_bridge() {
+fn containers_on_a_bridge_reach_each_other() {
     if !has_busybox() {
         return;
     }
     for who in everybody() {
         let home = Home::of(who);
         let output = home.run(
-            "for c in c1 c2; do lxc-create -t busybox -n $c >/dev/null
-               sed -i 's/^lxc.net.0.type.*/lxc.net.0.type = veth\\nlxc.net.0.link = lxcbr0/' /var/lib/lxc/$c/config; lxc-start -n $c; done
+            "for c in c1 c2; do lxc-create -t busybox -n $c >/dev/null; lxc-start -n $c; done
              lxc-ls -f | grep -o '10.0.3.1[01]'
              lxc-attach -n c1 -- sh -c 'for a in 10.0.3.1 10.0.3.11 10.77.1.2; do ping -c 1 -w 20 $a >/dev/null && echo $a; done
                grep -o 00:16:3e:00:00:00 /proc/net/arp'
@@ -269,30 +303,9 @@ fn a_bridge() {
     }
 }
 
-/// A copy has everything of its own; and what LXC has besides is said not to be here.
+/// Containers stop when their world ends, however it ends.
 #[test]
-fn copies() {
-    for who in everybody() {
-        let home = Home::of(who);
-        let output = home.run(
-            "lxc-create -t busybox -n c1 >/dev/null; echo base > /var/lib/lxc/c1/rootfs/root/file
-             lxc-copy -n c1 -N whole; lxc-start -n whole
-             lxc-attach -n whole -- sh -c 'hostname; cat /root/file; echo new > /root/file'
-             cat /var/lib/lxc/c1/rootfs/root/file
-             lxc-copy -n c1 -N thin -s; lxc-snapshot -n c1; echo $?; lxc-ls -1",
-        );
-        assert_eq!(out(&output), "whole\nbase\nbase\n3\nc1\nwhole\n", "{who:?}: {}", err(&output));
-        let said = err(&output);
-        for words in ["`-s` is not expected here", "lxc-snapshot: LXC has this, terrarium does not"]
-        {
-            assert!(said.contains(words), "{who:?}: no `{words}` in {said}");
-        }
-    }
-}
-
-/// When the world ends, however it ends, its containers end with it.
-#[test]
-fn the_worlds_end_is_the_containers_end() {
+fn containers_stop_with_their_world() {
     for who in everybody() {
         let home = Home::of(who);
         let token = format!("{}.5", 200_000 + std::process::id());
@@ -308,8 +321,9 @@ fn the_worlds_end_is_the_containers_end() {
     }
 }
 
-/// Part (c) of the homework, the container's half: the replicated volume bound into the container, and also mounted inside it. What
-/// the container writes is on every brick; the world knows the volume from a brick by its filesystem type.
+/// The container's half of part (c) of the homework: a volume is bound into the container and also
+/// mounted inside it. Writes reach every brick, and the file system type distinguishes the volume
+/// from a brick.
 #[test]
 fn a_volume_in_a_container() {
     for who in everybody() {
@@ -319,14 +333,14 @@ fn a_volume_in_a_container() {
              gluster peer probe server2 >/dev/null; gluster peer probe server3 >/dev/null
              gluster volume create gv0 replica 3 server1:/data/b server2:/data/b server3:/data/b >/dev/null
              gluster volume start gv0 >/dev/null; mkdir /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0 || exit
-             lxc-create -t busybox -n c1 >/dev/null; cd /var/lib/lxc/c1; sed -i 's/^lxc.net.0.type.*/lxc.net.0.type = veth\\nlxc.net.0.link = lxcbr0/' config
+             lxc-create -t busybox -n c1 >/dev/null; cd /var/lib/lxc/c1
              echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> config
              echo 'lxc.mount.entry = /data/b mnt/brick none bind,create=dir 0 0' >> config
              lxc-start -n c1
              lxc-attach -n c1 -- sh -c 'echo bound > /mnt/gv0/a; mkdir /m; mount -t glusterfs server1:/gv0 /m && echo inside > /m/b'
              for s in server1 server2 server3; do lab on $s cat /data/b/a /data/b/b; done
-             until told=$(grep -ho '\"mounts\":[^]]*mnt/brick[^]]*' /run/terrarium/world/journal/*); do sleep 0.01; done
-             echo \"$told\" | tail -n 1",
+             until event=$(grep -ho '\"mounts\":[^]]*mnt/brick[^]]*' /run/terrarium/world/journal/*); do sleep 0.01; done
+             echo \"$event\" | tail -n 1",
         );
         let seen = out(&output);
         let (written, mounts) = seen.split_once("\"mounts\"").unwrap_or((&seen, ""));
@@ -339,8 +353,8 @@ fn a_volume_in_a_container() {
     }
 }
 
-/// A person at a terminal: `lxc-attach` gives one of the container's own, of the right size, with keys that work; the command's
-/// exit code comes out.
+/// At a terminal, `lxc-attach` opens one in the container with the same size and working control
+/// keys, and returns the shell's exit code. `lxc-console` shows a login, and Ctrl-A q leaves it.
 #[test]
 fn at_a_terminal() {
     if !has_busybox() {
@@ -348,24 +362,31 @@ fn at_a_terminal() {
     }
     for who in everybody() {
         let home = Home::of(who);
-        let script = "lxc-create -t debian -n c1 >/dev/null; lxc-start -n c1; lxc-attach -n c1; echo code $?";
+        let script = "lxc-create -q -t debian -n c1; lxc-start -n c1; lxc-attach -n c1
+                      echo code $?; lxc-console -n c1; echo left $?";
         let mut terminal = Terminal::of(&home, script);
         terminal.wait_for("root@c1:");
         terminal.press("tty; stty size\n");
         terminal.wait_for("/dev/pts/");
         terminal.wait_for("33 101");
         terminal.press("sh -c 'echo rea\"\"dy; exec sleep 1000'\n");
-        terminal.wait_for("ready"); // said by the command itself, so that the key is for it and not for the shell
+        terminal.wait_for("ready"); // printed by the command, so the key reaches it and not the shell
         terminal.press("\x03");
         terminal.wait_for("root@c1:");
         terminal.press("echo in''terrupted $?\n");
         terminal.wait_for("interrupted 130");
         terminal.press("exit 5\n");
         terminal.wait_for("code 5");
+        terminal.wait_for("Connected to tty 1");
+        terminal.wait_for("c1 login:");
+        terminal.press("root\n");
+        terminal.wait_for("root@c1:");
+        terminal.press("\x01q");
+        terminal.wait_for("left 0");
     }
 }
 
-/// A script in a world, run at a terminal of 33 rows and 101 columns.
+/// A script in a world, running at a terminal with 33 rows and 101 columns.
 struct Terminal {
     seen: std::sync::Arc<std::sync::Mutex<String>>,
     keys: Box<dyn std::io::Write + Send>,
@@ -402,7 +423,7 @@ impl Terminal {
         Self { seen, keys: Box::new(std::fs::File::from(pair.master)), child, from: 0 }
     }
 
-    /// Waits until this text comes, after what was waited for before.
+    /// Waits until `text` appears after the previous match.
     fn wait_for(&mut self, text: &str) {
         let deadline = std::time::Instant::now() + std::time::Duration::from_secs(60);
         loop {

@@ -1,22 +1,24 @@
-//! LXC's `config` file, line by line.
+//! The syntax of LXC's `config` file.
 //!
-//! A file is a list of `key = value`; `#` begins a comment line; an empty value empties a list; the same key may
-//! come many times; `lxc.include` puts another file (or every `*.conf` of a directory) in its place. The meaning of
-//! keys is the next module's ([`super::spec`]); here is only their form, and their older names.
+//! A file is a list of `key = value` lines, and `#` starts a comment line. A key may be repeated,
+//! and an empty value clears a list. `lxc.include` inserts another file, or every `*.conf` file of
+//! a directory. This module also translates old key names; [`super::spec`] interprets the keys.
 //!
-//! Source: lxc.container.conf(5).
+//! See lxc.container.conf(5).
 
-/// How deep files may include each other.
+use super::wording::explain;
+
+/// The maximum nesting of `lxc.include`.
 const DEEPEST_INCLUDE: usize = 16;
 
-/// One `key = value` of a configuration, and where it stood.
+/// One `key = value` line and its position.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// The key in today's spelling ([`modern`]).
+    /// The current name of the key (see [`modern`]).
     pub key: String,
     /// The key as it was written.
     pub written: String,
-    /// The value without surrounding blanks and quotes; empty to empty a list.
+    /// The value without surrounding spaces and quotes. An empty value clears a list.
     pub value: String,
     /// `FILE:LINE`.
     pub at: String,
@@ -26,14 +28,15 @@ pub struct Entry {
 #[error("{at}: {why}")]
 pub struct Malformed {
     pub at: String,
-    /// What is wrong, and what would be right.
+    /// What is wrong and how to correct it.
     pub why: String,
 }
 
-/// Finds what `lxc.include` names: a list of (path, text), several for a directory. The error is in words.
+/// Resolves an `lxc.include` path to (path, text) pairs, one for each file, or to an error message.
 pub type Include<'a> = &'a mut dyn FnMut(&str) -> Result<Vec<(String, String)>, String>;
 
-/// Reads a file's text: the entries in the order in which they take effect, includes put in their places.
+/// Parses a config file. Returns its entries in the order in which they apply, with includes
+/// expanded.
 pub fn read(file: &str, text: &str, include: Include) -> Result<Vec<Entry>, Malformed> {
     read_at(file, text, include, 0)
 }
@@ -57,10 +60,9 @@ fn read_at(
         }
         let fail = |why: String| Malformed { at: entry.at.clone(), why };
         if depth == DEEPEST_INCLUDE {
-            return Err(fail(format!("lxc.include of {} goes in circles", entry.value)));
+            return Err(fail(explain("container-include-cycle", &entry.value).to_string()));
         }
-        let files = include(&entry.value)
-            .map_err(|why| fail(format!("cannot include {}: {why}", entry.value)))?;
+        let files = include(&entry.value).map_err(|why| fail(format!("lxc.include: {why}")))?;
         for (file, text) in files {
             entries.extend(read_at(&file, &text, include, depth + 1)?);
         }
@@ -68,11 +70,12 @@ fn read_at(
     Ok(entries)
 }
 
-fn entry_of(line: &str, at: String) -> Result<Entry, Malformed> {
-    // Where the first `=` was left out, a later one does not end the key.
+/// Parses one line. `at` is its position, for error messages.
+pub(crate) fn entry_of(line: &str, at: String) -> Result<Entry, Malformed> {
+    // If the `=` after the key is missing, a later `=` in the value must not be taken for it.
     let Some((key, value)) = line.split_once('=').filter(|(key, _)| !key.trim().contains(' '))
     else {
-        return Err(Malformed { at, why: format!("`{line}` is not `key = value`") });
+        return Err(Malformed { at, why: explain("container-not-key-value", line).to_string() });
     };
     let written = key.trim().to_string();
     Ok(Entry { key: modern(&written), written, value: unquoted(value.trim()).into(), at })
@@ -87,13 +90,48 @@ fn unquoted(value: &str) -> &str {
     value
 }
 
-/// A key in today's spelling: what the homework's picture calls `lxc.rootfs` and `lxc.utsname`.
+/// Returns the current name of a key that LXC 2.1 renamed, such as `lxc.rootfs` or `lxc.utsname`.
 pub fn modern(key: &str) -> String {
-    match key {
-        "lxc.rootfs" => "lxc.rootfs.path".into(),
-        "lxc.utsname" => "lxc.uts.name".into(),
-        other => other.into(),
-    }
+    let renamed = RENAMED.iter().find(|(old, _)| *old == key);
+    renamed.map_or(key, |(_, new)| new).into()
+}
+
+const RENAMED: &[(&str, &str)] = &[
+    ("lxc.rootfs", "lxc.rootfs.path"),
+    ("lxc.utsname", "lxc.uts.name"),
+    ("lxc.mount", "lxc.mount.fstab"),
+    ("lxc.tty", "lxc.tty.max"),
+    ("lxc.devttydir", "lxc.tty.dir"),
+    ("lxc.pts", "lxc.pty.max"),
+    ("lxc.console", "lxc.console.path"),
+    ("lxc.haltsignal", "lxc.signal.halt"),
+    ("lxc.rebootsignal", "lxc.signal.reboot"),
+    ("lxc.stopsignal", "lxc.signal.stop"),
+    ("lxc.id_map", "lxc.idmap"),
+    ("lxc.init_cmd", "lxc.init.cmd"),
+    ("lxc.init_uid", "lxc.init.uid"),
+    ("lxc.init_gid", "lxc.init.gid"),
+    ("lxc.aa_profile", "lxc.apparmor.profile"),
+    ("lxc.aa_allow_incomplete", "lxc.apparmor.allow_incomplete"),
+    ("lxc.se_context", "lxc.selinux.context"),
+    ("lxc.seccomp", "lxc.seccomp.profile"),
+    ("lxc.logfile", "lxc.log.file"),
+    ("lxc.loglevel", "lxc.log.level"),
+    ("lxc.syslog", "lxc.log.syslog"),
+];
+
+/// Returns `text` with the value of some entries replaced. `replace` gets the current name of each
+/// key and its value. Comments and all other lines are kept as they were written.
+pub(crate) fn rewrite(text: &str, mut replace: impl FnMut(&str, &str) -> Option<String>) -> String {
+    let rewritten = |line: &str| {
+        let entry = entry_of(line.trim(), String::new()).ok();
+        let entry = entry.filter(|entry| !entry.key.starts_with('#'));
+        match entry.and_then(|entry| Some((replace(&entry.key, &entry.value)?, entry.key))) {
+            Some((value, key)) => format!("{key} = {value}\n"),
+            None => format!("{line}\n"),
+        }
+    };
+    text.lines().map(rewritten).collect()
 }
 
 #[cfg(test)]
@@ -104,20 +142,25 @@ mod tests {
         Err("no such file".into())
     }
 
-    /// What is wrong is said with its file and line; a file that includes itself ends.
+    #[test]
+    fn rewriting_changes_only_the_chosen_entries() {
+        let text = "#lxc.utsname=old\nlxc.utsname=a\nlxc.mount.entry = /x y none bind 0 0\n";
+        let new = rewrite(text, |key, _| (key == "lxc.uts.name").then(|| "b".into()));
+        assert_eq!(new, text.replace("lxc.utsname=a", "lxc.uts.name = b"));
+    }
+
+    /// An error names its file and line, and a file that includes itself is detected.
     #[test]
     fn errors_name_the_place() {
         let said =
             read("config", "lxc.uts.name = a\nnonsense\n", &mut none).unwrap_err().to_string();
-        assert_eq!(said, "config:2: `nonsense` is not `key = value`");
+        assert!(said.starts_with("config:2: `nonsense`"), "{said}");
         let line = "lxc.mount.entry /srv srv none bind,create=dir 0 0";
         assert!(read("config", line, &mut none).is_err(), "{line}");
         let said = read("config", "lxc.include = /x\n", &mut none).unwrap_err().to_string();
-        assert_eq!(said, "config:1: cannot include /x: no such file");
+        assert_eq!(said, "config:1: lxc.include: no such file");
         let mut circle =
             |path: &str| Ok(vec![(path.to_string(), "lxc.include = /x\n".to_string())]);
-        assert!(
-            read("config", "lxc.include = /x\n", &mut circle).unwrap_err().why.contains("circles")
-        );
+        assert!(read("config", "lxc.include = /x\n", &mut circle).unwrap_err().why.contains("/x"));
     }
 }

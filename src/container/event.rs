@@ -1,54 +1,74 @@
-//! What the container core reports: the payload of a world event.
+//! The events that containers report to the world.
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// Something that happened to a container. Its name is in the event's `who`: `container:NAME`.
+/// Something that happened to a container. The event's `who` is `container:NAME`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ContainerEvent {
-    /// `lxc-create` made it.
+    /// `lxc-create` created the container.
     Created {
-        /// The template: `debian`, `busybox`, …
+        /// The template, such as `debian` or `oci`.
         template: String,
         rootfs: String,
-        /// How many bytes the root filesystem takes.
+        /// The size of the root file system.
         bytes: u64,
     },
-    /// It is in this state now: LXC's words `STARTING`, `RUNNING`, `STOPPING`, `STOPPED`, `ABORTING`.
+    /// The container changed to one of LXC's states, such as `RUNNING`, `FROZEN` or `STOPPED`.
     State {
         state: String,
-        /// Pid 1's process id in the world; 0 when there is none.
+        /// The process id of the container's init in the world, or 0 if it is not running.
         pid: i32,
     },
-    /// Its room was made: what it is made of.
+    /// The container's mounts were set up or have changed.
     Room(Room),
-    /// Somebody came in with `lxc-attach`.
+    /// `lxc-attach` started a command in the container.
     Attached { pid: i32, command: Vec<String> },
-    /// And left.
+    /// An attached command ended.
     Detached { pid: i32, code: i32 },
-    /// `lxc-destroy` removed it.
+    /// `lxc-destroy` removed the container.
     Destroyed,
+    /// The container started, or its addresses or processes have changed.
+    Inspected(Details),
 }
 
-/// What a container's room is made of.
+/// The root file system and the mounts of a running container.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Room {
     pub rootfs: String,
-    /// The filesystem type there: `ext4`, `fuse.aufs`, `overlay`, …
+    /// The type of the root file system, such as `ext4`, `fuse.aufs` or `overlay`.
     pub fstype: String,
-    /// What is mounted in it besides its furniture: by the configuration (`lxc.mount.entry`) and by itself.
+    /// The mounts from `lxc.mount.entry` and those that the container made itself. Standard mounts
+    /// such as `/proc` and `/dev` are not listed.
     pub mounts: Vec<Mounted>,
 }
 
-/// A mount, as the container sees it.
+/// A mount as the container sees it.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Mounted {
     pub target: String,
-    /// What it was bound from; the filesystem's name if it is no bind.
+    /// The source path of a bind mount, or else the device name in `/proc/mounts`.
     pub source: String,
-    /// The filesystem type that is really there: a replicated volume is `fuse.glusterfs`, a brick is not.
+    /// The actual file system type. A volume is `fuse.glusterfs`, whereas a brick is not.
     pub fstype: String,
-    /// Whether it is a volume that the container mounted itself, and whose client has ended.
+    /// Whether the container mounted this volume itself and its client process has ended.
     #[serde(default)]
     pub dead: bool,
+}
+
+/// The properties of a running container that `lab status --json` shows besides its mounts.
+#[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Details {
+    /// The layers of an overlay root, topmost first, as `PATH=rw` or `PATH=ro`. An aufs root is not
+    /// listed here, because the union reports its own branches.
+    pub layers: Vec<String>,
+    /// The addresses with their prefix lengths, such as `10.0.3.10/24`.
+    pub addresses: Vec<String>,
+    /// The namespaces that the container does not share, such as `pid` → `pid:[4026532201]`.
+    pub namespaces: BTreeMap<String, String>,
+    /// The first few processes: the process id inside the container and the command line.
+    pub processes: Vec<(i32, String)>,
 }

@@ -1,75 +1,109 @@
-//! What lies in a small root filesystem: a list of things to make, as a value.
+//! The contents of a small root file system, as a list of items to create.
 //!
-//! A container needs surprisingly little: a shell with its tools, the handful of files in `/etc` that name users and
-//! the host, empty places for `/proc`, `/sys` and `/dev`, and a program for pid 1. The tools come from a static busybox where the host
-//! has one (one file, many names), otherwise from the host's own programs with the libraries they need. The texts lie in
-//! `assets/rootfs`: `files/` for every image, `debian/`, `ubuntu/`, `busybox/` on top.
+//! A container needs a shell and its tools, a few files in `/etc`, mount points for `/proc`, `/sys`
+//! and `/dev`, and a program for PID 1. The tools come from a static BusyBox if the host has one,
+//! and otherwise from the host's own programs and their libraries. The text files are in
+//! `assets/rootfs`: `files/` for every image, overlaid by one directory for each distribution.
 //!
-//! Nothing is downloaded. A file that belongs to a template's real distribution and is not here is not pretended to be here: [`Recipe::says`]
-//! tells the person what it is.
+//! Nothing is downloaded, so an image only resembles its distribution. [`Recipe::says`] explains
+//! that to the user.
 
 use include_dir::{Dir, include_dir};
 
+use super::distribution::Distribution;
+use super::wording::explain;
+
 static TEXTS: Dir = include_dir!("$CARGO_MANIFEST_DIR/assets/rootfs");
 
-/// One thing to make; paths begin with `/`.
+/// One item to create. Paths are absolute paths inside the image.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Item {
     /// A directory with its permission bits.
     Dir(String, u32),
     Text(String, u32, String),
-    /// A symbolic link: (where, to what).
+    /// A symbolic link: (path, target).
     Link(String, String),
-    /// A program of the host, with what it needs, under its own path.
+    /// A host program and its libraries, copied to the same paths.
     Program(String),
-    /// A file of the host: (path there, path here).
+    /// A host file: (path on the host, path in the image).
     Copy(String, String),
-    /// What a program of the host needs, without the program: it is bound in when the container starts.
+    /// The libraries of a host program, without the program, which is bind-mounted when the
+    /// container starts.
     Needs(String),
 }
 
+impl Item {
+    /// Returns the item's path in the image.
+    pub(crate) fn path(&self) -> &str {
+        match self {
+            Self::Dir(path, _)
+            | Self::Text(path, _, _)
+            | Self::Link(path, _)
+            | Self::Program(path)
+            | Self::Copy(_, path)
+            | Self::Needs(path) => path,
+        }
+    }
+}
+
+/// What the host offers for building an image.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Host {
     /// A static busybox and its applets as paths (`bin/ls`).
     pub busybox: Option<(String, Vec<String>)>,
-    /// Full paths of those of [`TOOLS`] that there are.
+    /// The full paths of the [`TOOLS`] that the host has.
     pub tools: Vec<String>,
+    /// The path of this program.
     pub own: Option<String>,
-    /// Names of the mount helpers that it stands in for.
+    /// The names of the mount helpers that this program implements.
     pub helpers: Vec<String>,
     /// Lines of `/etc/hosts` that name the world's machines.
     pub machines: String,
 }
 
-/// A root filesystem to make.
+/// A root file system to create.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recipe {
-    /// In order: a directory comes before what lies in it.
+    /// The items in order: a directory precedes its contents.
     pub items: Vec<Item>,
-    /// What it is, for the person.
+    /// A description of the image for the user.
     pub says: String,
 }
 
-/// Programs of the host that an image gets when there is no busybox; those of [`EXTRA`] it gets anyway.
+/// The host programs that an image gets if there is no static BusyBox. It gets [`EXTRA`] in any
+/// case.
 pub const TOOLS: &str = "\
-    bash sh dash cat chgrp chmod chown clear cmp cp cut date dd df diff dirname basename du echo env expr false find \
-    free getent grep groups gzip head hostname id install ip kill less ln ls md5sum mkdir mkfifo mknod mktemp more mount \
-    mountpoint mv nproc od ping pkill pgrep printenv printf ps pwd readlink realpath rm rmdir sed seq setsid sha256sum \
-    sleep sort stat stty sync tail tar tee test timeout top touch tr true truncate tty umount uname uniq unshare vi wc \
+    bash sh dash cat chgrp chmod chown clear cmp cp cut date dd df diff dirname basename du echo \
+    env expr false find free getent grep groups gzip head hostname id install ip kill less ln ls \
+    md5sum mkdir mkfifo mknod mktemp more mount mountpoint mv nproc od ping pkill pgrep printenv \
+    printf ps pwd readlink realpath rm rmdir sed seq setsid sha256sum sleep sort stat stty sync \
+    tail tar tee test timeout top touch tr true truncate tty umount uname uniq unshare vi wc \
     which whoami xargs yes awk [";
 
-/// The program of the host that a `debian` or `ubuntu` image gets besides busybox: the shell that such a system has.
+/// The host program that an image gets in addition to BusyBox, unless it is a `busybox` or `alpine`
+/// image.
 pub const EXTRA: &str = "bash";
 
-/// The templates that need nothing from elsewhere.
-pub const TEMPLATES: &[&str] = &["debian", "ubuntu", "busybox"];
+/// The built-in templates.
+pub const TEMPLATES: &[&str] = &[
+    "debian",
+    "ubuntu",
+    "busybox",
+    "alpine",
+    "fedora",
+    "centos",
+    "rockylinux",
+    "almalinux",
+    "archlinux",
+];
 
 /// Empty directories of every image.
 const DIRS: &str = "\
-    /dev /dev/pts /dev/shm /etc /home /mnt /opt /proc /root /run /srv /sys /tmp /usr /usr/bin /usr/lib /usr/lib64 \
-    /usr/local /usr/local/bin /usr/sbin /usr/share /var /var/lib /var/log /var/tmp";
+    /dev /dev/pts /dev/shm /etc /home /mnt /opt /proc /root /run /srv /sys /tmp /usr /usr/bin \
+    /usr/lib /usr/lib64 /usr/local /usr/local/bin /usr/sbin /usr/share /var /var/lib /var/log \
+    /var/tmp";
 
-/// The old places of programs are links, as on today's distributions.
+/// The traditional program directories are links into `/usr`, as on current distributions.
 const LINKS: &[(&str, &str)] = &[
     ("/bin", "usr/bin"),
     ("/sbin", "usr/sbin"),
@@ -80,11 +114,9 @@ const LINKS: &[(&str, &str)] = &[
 ];
 
 impl Recipe {
-    /// The recipe of a template for a container called `name`; `None` when there is no such template.
+    /// Returns the recipe for a container called `name`, or `None` if there is no such template.
     pub fn of(template: &str, name: &str, host: &Host) -> Option<Self> {
-        if !TEMPLATES.contains(&template) {
-            return None;
-        }
+        let distribution = Distribution::named(template)?;
         let mode = |path: &str| match path {
             "/proc" | "/sys" => 0o555,
             "/root" => 0o700,
@@ -99,24 +131,22 @@ impl Recipe {
         for folder in ["files", template] {
             items.extend(texts(folder, name));
         }
-        items.extend(tools(template, host));
-        items.extend(helpers(host));
+        // The first link to a path wins, so this program takes precedence over BusyBox applets.
+        items.extend(helpers(distribution, host));
+        items.extend(tools(distribution, host));
         if let Some(Item::Text(_, _, hosts)) =
             items.iter_mut().find(|i| matches!(i, Item::Text(p, ..) if p == "/etc/hosts"))
         {
             hosts.push_str(&host.machines);
         }
-        let what =
-            if host.busybox.is_some() { "busybox" } else { "this machine's own shell and tools" };
-        let says = format!(
-            "This is a small root filesystem in the style of {template}: {what}, users, a profile and an init of its own.\n\
-             It was made here, without a network; it has no package manager and is no full {template} system.\n"
-        );
+        let tools = if host.busybox.is_some() { "busybox" } else { "host" };
+        let description = explain("container-image-made", template).with("tools", tools);
+        let says = format!("{description}\n");
         Some(Self { items, says })
     }
 }
 
-fn tools(template: &str, host: &Host) -> Vec<Item> {
+fn tools(distribution: &Distribution, host: &Host) -> Vec<Item> {
     let wanted = |path: &&String| path.rsplit('/').next() == Some(EXTRA);
     match &host.busybox {
         None => host.tools.iter().cloned().map(Item::Program).collect(),
@@ -125,7 +155,7 @@ fn tools(template: &str, host: &Host) -> Vec<Item> {
                 .tools
                 .iter()
                 .filter(wanted)
-                .filter(|_| template != "busybox")
+                .filter(|_| distribution.has_bash)
                 .cloned()
                 .map(Item::Program);
             let own = Item::Copy(path.clone(), "/usr/bin/busybox".into());
@@ -142,18 +172,19 @@ fn tools(template: &str, host: &Host) -> Vec<Item> {
     }
 }
 
-/// Where a container sees our own program, bound when it starts.
+/// The path at which this program is bind-mounted in a running container.
 pub const OWN_PATH: &str = "/usr/libexec/terrarium";
 
-/// So that `mount -t glusterfs` works in a container too, and `sudo` and `su` where the image has none.
-fn helpers(host: &Host) -> Vec<Item> {
+/// Links the mount helpers, `sudo`, `su` and the distribution's package manager to this program.
+fn helpers(distribution: &Distribution, host: &Host) -> Vec<Item> {
     let mounting = host.helpers.iter().map(|name| format!("/usr/sbin/{name}"));
-    let users = ["/usr/bin/su", "/usr/bin/sudo"].map(String::from);
-    let links = mounting.chain(users).map(|path| Item::Link(path, OWN_PATH.into()));
+    let commands = ["su", "sudo"].iter().chain(distribution.package_tools);
+    let commands = commands.map(|name| format!("/usr/bin/{name}"));
+    let links = mounting.chain(commands).map(|path| Item::Link(path, OWN_PATH.into()));
     host.own.iter().map(|own| Item::Needs(own.clone())).chain(links).collect()
 }
 
-/// The text files of a folder of `assets/rootfs`, directories first.
+/// Returns the text files in a directory of `assets/rootfs`, each after its parent directory.
 fn texts(folder: &str, name: &str) -> Vec<Item> {
     let Some(dir) = TEXTS.get_dir(folder) else { return Vec::new() };
     let mut items = Vec::new();
@@ -179,7 +210,15 @@ fn collect(dir: &Dir, folder: &str, name: &str, items: &mut Vec<Item>) {
     }
 }
 
-/// The `config` that `lxc-create` writes. `rootfs` is the value of `lxc.rootfs.path`, `base` is what `-f FILE` or `/etc/lxc/default.conf` gives for every container.
+/// The stock `/etc/lxc/default.conf`, which connects every new container to `lxcbr0`.
+pub(crate) const DEFAULT_CONFIG: &str = "\
+    lxc.net.0.type = veth\n\
+    lxc.net.0.link = lxcbr0\n\
+    lxc.net.0.flags = up\n\
+    lxc.net.0.hwaddr = 00:16:3e:xx:xx:xx\n";
+
+/// Returns the `config` that `lxc-create` writes. `rootfs` is the value of `lxc.rootfs.path`, and
+/// `base` is the text of `-f FILE` or `/etc/lxc/default.conf`.
 pub fn config(template: &str, name: &str, rootfs: &str, base: &str) -> String {
     let base = if base.is_empty() { "lxc.net.0.type = empty\n" } else { base };
     let newline = if base.ends_with('\n') { "" } else { "\n" };
@@ -202,17 +241,6 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    fn path(item: &Item) -> &str {
-        match item {
-            Item::Dir(p, _)
-            | Item::Text(p, _, _)
-            | Item::Link(p, _)
-            | Item::Program(p)
-            | Item::Copy(_, p)
-            | Item::Needs(p) => p,
-        }
-    }
-
     fn host() -> Host {
         let applets = ["bin/sh", "bin/ls", "usr/bin/wc", "sbin/init", "linuxrc", "bin/busybox"]
             .map(String::from)
@@ -224,12 +252,12 @@ mod tests {
         }
     }
 
-    /// Each template has what a session needs, and nothing is made before its folder.
+    /// Each template has the files that a login needs, and no item precedes its directory.
     #[test]
     fn every_template_is_complete() {
         for template in TEMPLATES {
             let recipe = Recipe::of(template, "c1", &host()).unwrap();
-            let paths: Vec<&str> = recipe.items.iter().map(path).collect();
+            let paths: Vec<&str> = recipe.items.iter().map(Item::path).collect();
             for needed in [
                 "/etc/passwd",
                 "/etc/group",
@@ -242,9 +270,9 @@ mod tests {
             }
             let mut made = BTreeSet::from(["".to_string()]);
             for item in &recipe.items {
-                let parent = path(item).rsplit_once('/').unwrap().0.to_string();
-                assert!(made.contains(&parent), "{template}: {} before its folder", path(item));
-                made.insert(path(item).into());
+                let parent = item.path().rsplit_once('/').unwrap().0.to_string();
+                assert!(made.contains(&parent), "{template}: {} before its folder", item.path());
+                made.insert(item.path().into());
             }
             assert!(
                 recipe.items.contains(&Item::Text("/etc/hostname".into(), 0o644, "c1\n".into())),
@@ -253,13 +281,14 @@ mod tests {
             assert_eq!(
                 paths.iter().filter(|p| **p == "/usr/sbin/init").count(),
                 1,
-                "one init: ours"
+                "BusyBox must not replace the init script"
             );
         }
         assert_eq!(Recipe::of("gentoo", "c1", &host()), None);
     }
 
-    /// Without busybox the host's own tools are taken; with it only the shell that the style asks for.
+    /// Without BusyBox the image gets the host's tools. With BusyBox it gets only bash, if its
+    /// distribution has bash.
     #[test]
     fn tools_come_from_the_host() {
         let without = Host { busybox: None, ..host() };

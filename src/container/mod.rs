@@ -1,29 +1,37 @@
-//! # Containers: a room of one's own, made of namespaces
+//! # Containers, compatible with LXC
 //!
-//! A container is an ordinary process that was given its own view of the machine before its program began: its own
-//! process numbers, host name, network, and a root directory that is somebody else's folder. Nothing is simulated;
-//! the kernel does all of it, and this module only says in which order to ask.
+//! A container is an ordinary process that gets its own namespaces before its program starts: its
+//! own process ids, host name, network and root directory. Nothing is simulated. The kernel does
+//! the work, and this module decides the order of the system calls.
 //!
-//! The reading order is the order of a container's life:
+//! The modules follow the life of a container:
 //!
-//! * [`image`]: what lies in a small root filesystem, as a list of files to make.
-//! * [`config`]: LXC's `config` file, line by line; [`spec`]: the same, understood.
-//! * [`rootfs_mounts`]: what to mount where, in which order: a value, made without touching anything ([`mount`] reads the
-//!   fstab lines of `lxc.mount.entry`).
-//! * [`protocol`]: what the `lxc-*` commands and a container's monitor say to each other; `tools/table.rs`: how `lxc-ls` and
-//!   `lxc-info` show it.
-//! * [`runtime`]: carries all of this out.
+//! * [`image`] lists the files of a small root file system, for one of the distributions in
+//!   `distribution`. `oci` reads the metadata of OCI and Docker images.
+//! * [`config`] parses LXC's `config` file, and [`spec`] interprets it with the help of `values`,
+//!   `capability` and [`layers`].
+//! * [`rootfs_mounts`] plans the mounts, and [`mount`] parses the lines of `lxc.mount.entry`.
+//! * [`protocol`] has the messages between the `lxc-*` commands and a container's monitor.
+//! * `packages` is the catalogue that `apt` and the other package managers use.
+//! * [`runtime`] makes the system calls. All other modules are pure.
 //!
-//! The behaviour follows the manual pages of LXC 5. Left out: AppArmor, SELinux and seccomp profiles, checkpointing, hooks,
-//! and storage backends other than directories and overlays. A key of the configuration that is left out is named when the container starts.
+//! The behaviour follows the manual pages of LXC 5. AppArmor, SELinux and seccomp profiles,
+//! checkpoints and block storage are not supported. `lxc-start` names each key that it ignores.
 
+pub(crate) mod capability;
 pub mod config;
+pub(crate) mod distribution;
 mod event;
 pub mod image;
+pub mod layers;
 pub mod mount;
+pub(crate) mod oci;
+pub(crate) mod packages;
 pub mod protocol;
 pub mod rootfs_mounts;
 pub mod runtime;
 pub mod spec;
+pub(crate) mod values;
+pub(crate) mod wording;
 
-pub use event::{ContainerEvent, Mounted, Room};
+pub use event::{ContainerEvent, Details, Mounted, Room};

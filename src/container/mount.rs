@@ -1,27 +1,30 @@
-//! A mount of a container, and how it is written: a line of fstab, as `lxc.mount.entry` has it.
+//! A mount in a container, and the fstab syntax that `lxc.mount.entry` uses for it.
 //!
-//! `source target type options dump pass`; the target is relative to the container's root (or begins with the path of
-//! the root itself). Options are the kernel's flags, `bind`/`rbind`, propagation words, LXC's own `create=dir`,
-//! `create=file`, `optional`; what is left goes to the filesystem.
+//! A line is `source target type options dump pass`. The target is relative to the container's
+//! root, or starts with the path of that root. The options are kernel flags, `bind` or `rbind`,
+//! propagation modes, and LXC's `create=dir`, `create=file` and `optional`. Any other option is
+//! passed to the file system.
 //!
-//! Source: fstab(5), mount(8), lxc.container.conf(5) "MOUNT POINTS".
+//! See fstab(5), mount(8) and "MOUNT POINTS" in lxc.container.conf(5).
+
+use super::wording::explain;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mount {
     pub source: Source,
-    /// Where, from the container's root, beginning with `/`.
+    /// The absolute path inside the container.
     pub target: String,
     pub flags: Flags,
-    /// The filesystem's own options.
+    /// The options for the file system.
     pub data: String,
-    /// What is made at the target if nothing is there.
+    /// What to create if the target does not exist.
     pub create: Option<Create>,
-    /// Whether the container starts without it.
+    /// Whether the container starts even if this mount fails.
     pub optional: bool,
 }
 
 impl Mount {
-    /// A mount without flags or options that must succeed and finds its place made.
+    /// Returns a required mount without flags or options, whose target must already exist.
     pub fn new(source: Source, target: &str) -> Self {
         let (flags, data) = (Flags::default(), String::new());
         Self { source, target: target.into(), flags, data, create: None, optional: false }
@@ -40,7 +43,8 @@ impl Mount {
         Self { optional: true, ..self }
     }
 
-    /// Whether it must be picked up before the root is changed.
+    /// Returns true if the mount must be prepared before `pivot_root`, while the world is still
+    /// visible.
     pub fn from_outside(&self) -> bool {
         match &self.source {
             Source::Outside { .. } => true,
@@ -52,23 +56,23 @@ impl Mount {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Source {
-    /// A path of the world, bound.
+    /// A bind mount of a path in the world.
     Outside {
         path: String,
-        /// With what is mounted below it.
+        /// Whether to include the mounts below the path.
         recursive: bool,
     },
-    /// A path of the container, bound.
+    /// A bind mount of a path in the container.
     Inside(String),
-    /// A filesystem of the kernel.
+    /// A new instance of a file system.
     Fs {
         fstype: String,
-        /// What stands in the first column of `/proc/mounts`.
+        /// The first column of `/proc/mounts`.
         name: String,
     },
 }
 
-/// What is made where a mount goes.
+/// The kind of mount point to create.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Create {
     Dir,
@@ -95,7 +99,8 @@ impl Flags {
         Self(self.0 & !other.0)
     }
 
-    /// The flag with a name of mount(8), and whether the name sets it (`noexec`) or clears it (`exec`).
+    /// Looks up a mount(8) option. Returns its flag and whether the option sets it (`noexec`) or
+    /// clears it (`exec`).
     pub fn named(name: &str) -> Option<(Self, bool)> {
         Some(match name {
             "ro" => (Self::RDONLY, true),
@@ -121,22 +126,21 @@ impl Flags {
     }
 }
 
-/// Reads a line. `rootfs` is the path of the container's root, which a target may begin with.
+/// Parses an fstab line. `rootfs` is the path of the container's root, which the target may start
+/// with.
 pub fn parse(line: &str, rootfs: &str) -> Result<Mount, String> {
     let fields: Vec<String> = line.split_whitespace().map(unescaped).collect();
     let [source, target, fstype, rest @ ..] = fields.as_slice() else {
-        return Err(format!("`{line}` is not `SOURCE TARGET TYPE OPTIONS 0 0`"));
+        return Err(explain("container-mount-syntax", line).to_string());
     };
     let inside = target.strip_prefix(rootfs).unwrap_or(target);
     if inside == target && target.starts_with('/') {
         let inside = target.trim_start_matches('/');
-        return Err(format!(
-            "LXC ignores the target {target}, for it begins with a slash; write `{inside}`"
-        ));
+        return Err(explain("container-mount-absolute", target).with("inside", inside).to_string());
     }
     let inside = inside.trim_matches('/');
     if inside.split('/').any(|part| part == "..") {
-        return Err(format!("the target {target} leaves the container"));
+        return Err(explain("container-mount-outside", target).to_string());
     }
     let mut mount = Mount::new(
         Source::Fs { fstype: fstype.clone(), name: source.clone() },
@@ -164,8 +168,13 @@ pub fn parse(line: &str, rootfs: &str) -> Result<Mount, String> {
     Ok(mount)
 }
 
-/// fstab's `\040` and friends.
-fn unescaped(field: &str) -> String {
+/// Encodes a field of an fstab line.
+pub(crate) fn escaped(field: &str) -> String {
+    field.replace('\\', "\\134").replace(' ', "\\040").replace('\t', "\\011")
+}
+
+/// Decodes the octal escapes of fstab, such as `\040` for a space.
+pub(crate) fn unescaped(field: &str) -> String {
     field.replace("\\040", " ").replace("\\011", "\t").replace("\\134", "\\")
 }
 
@@ -173,7 +182,8 @@ fn unescaped(field: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Flags are the kernel's, the rest is the filesystem's; a target may be spelled from outside.
+    /// Kernel flags are separated from file system options, and the target may start with the
+    /// root's path.
     #[test]
     fn flags_and_data() {
         let line =
@@ -183,15 +193,11 @@ mod tests {
         assert_eq!((mount.flags, mount.optional), (Flags::NOSUID.with(Flags::NODEV), true));
     }
 
-    /// Nonsense and a way out of the container are refused with words.
+    /// Malformed lines and targets outside the container are refused with an explanation.
     #[test]
     fn bad_lines_say_why() {
         assert!(parse("/mnt", "/r").unwrap_err().contains("SOURCE TARGET TYPE"));
-        assert!(
-            parse("/etc ../../etc none bind 0 0", "/r")
-                .unwrap_err()
-                .contains("leaves the container")
-        );
-        assert!(parse("/mnt /mnt none bind 0 0", "/r").unwrap_err().contains("write `mnt`"));
+        assert!(parse("/etc ../../etc none bind 0 0", "/r").unwrap_err().contains("../../etc"));
+        assert!(parse("/mnt /mnt none bind 0 0", "/r").unwrap_err().contains("`mnt`"));
     }
 }

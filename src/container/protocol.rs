@@ -1,18 +1,20 @@
-//! What the `lxc-*` commands and a container's monitor say to each other, over the monitor's Unix socket.
+//! The messages between the `lxc-*` commands and a container's monitor.
 //!
-//! One [`Request`] and one [`Reply`] a connection, as frames of the world's wire. A connection that stays open after the reply
-//! ends when the container does: to wait for the end is to read until there is nothing more.
+//! They are sent as frames of the world's wire format over the monitor's Unix socket, one [`Reply`]
+//! for each [`Request`]. The monitor closes every connection when the container stops, so a command
+//! waits for that by reading to the end of the stream.
 
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Request {
     Status,
-    /// Ask pid 1 to end, by SIGPWR.
+    /// Asks init to shut down, by sending it `lxc.signal.halt`.
     Halt,
-    /// End now: SIGKILL for pid 1, and so for everything in the container.
+    /// Sends SIGKILL to init, which ends every process in the container.
     Kill,
-    /// Somebody attached; the monitor reports it. The connection's end without [`Request::Detached`] is the end of it.
+    /// Reports an attached command. If the connection closes without [`Request::Detached`], the
+    /// command is reported as killed.
     Attached {
         pid: i32,
         command: Vec<String>,
@@ -21,6 +23,11 @@ pub enum Request {
         pid: i32,
         code: i32,
     },
+    Freeze,
+    Unfreeze,
+    /// Reserves a terminal until the connection closes: 0 is the console, and `None` is the first
+    /// free numbered terminal.
+    Terminal(Option<usize>),
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -28,6 +35,14 @@ pub enum Reply {
     Status(Status),
     Done,
     Refused(String),
+    /// Grants a terminal. Its descriptor follows in a separate one-byte message.
+    Terminal {
+        number: usize,
+        /// The most recent output that nobody has seen, typically the login prompt.
+        backlog: Vec<u8>,
+    },
+    /// The exit code of init. It is sent, unrequested, to the client that has the console.
+    Ended(i32),
 }
 
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
@@ -35,25 +50,36 @@ pub struct Status {
     pub state: State,
     pub pid: i32,
     pub addresses: Vec<String>,
+    /// The names of the host ends of the container's veth pairs.
+    pub links: Vec<String>,
+    /// The signal that [`Request::Halt`] sends.
+    pub halt_signal: i32,
+    /// The capabilities that attached commands must drop, one bit for each.
+    pub dropped_capabilities: u64,
+    /// The variables of `lxc.environment`, which attached commands also get.
+    pub environment: Vec<(String, String)>,
 }
 
-/// The states of a container, in LXC's words. Source: lxc(7).
+/// The state of a container, as in lxc(7).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum State {
     #[default]
     Stopped,
-    /// Pid 1 runs.
     Running,
-    /// It was asked to end.
+    /// The container was asked to stop, and init has not ended yet.
     Stopping,
+    /// `lxc-freeze` has suspended every process.
+    Frozen,
 }
 
 impl State {
+    /// Returns the name that LXC prints.
     pub fn word(self) -> &'static str {
         match self {
             Self::Stopped => "STOPPED",
             Self::Running => "RUNNING",
             Self::Stopping => "STOPPING",
+            Self::Frozen => "FROZEN",
         }
     }
 }

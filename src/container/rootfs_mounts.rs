@@ -1,40 +1,44 @@
-//! The plan of a container's room: what is made and mounted, in which order. A value; nothing is touched here.
+//! The plan of a container's mounts: what is created and mounted, and in which order. Planning has
+//! no side effects.
 //!
-//! The runtime carries it out in three movements. First, what comes from the world (bound folders, `/proc`, `/sys`,
-//! device nodes) is picked up as *detached* mounts. Then the root is changed, and the world is out of sight. Then every
-//! step is done inside the new root, where no path, however it is spelled or linked, can lead outside any more.
+//! The runtime executes the plan in three phases. First it opens everything that comes from the
+//! world (bind sources, `/proc`, `/sys`, device nodes) as detached mounts. Then it calls
+//! `pivot_root`, which hides the world. Finally it runs the steps inside the new root, where no
+//! path or symbolic link can lead outside.
 //!
-//! Afterwards the container steps into its own user namespace and takes a copy of the mounts with it: the kernel locks
-//! them, so that root in the container cannot lift a mask or make a read-only root writable, and cannot mount a `/proc` that has
-//! no masks.
+//! The container then enters its own user namespace with a copy of these mounts. The kernel locks
+//! the copy, so root in the container cannot remove a mask, make a read-only root writable, or
+//! mount a new `/proc` without masks.
 //!
-//! Source: lxc.container.conf(5), mount_namespaces(7), pivot_root(2).
+//! See lxc.container.conf(5), mount_namespaces(7) and pivot_root(2).
 
 use super::mount::{self, Create, Flags, Mount, Source};
 use super::spec::Spec;
+use super::wording::explain;
 
-/// What is to be done inside the new root.
+/// One action inside the new root.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
-    /// A symbolic link: (where, to what).
+    /// A symbolic link: (path, target).
     Link(String, String),
     Mount(Mount),
 }
 
-/// What the machine offers, found out by the runtime before a plan is made.
+/// The properties of the world that a plan depends on. The runtime collects them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Facts {
-    /// Nodes of the world's `/dev` that exist.
+    /// The device nodes that exist in the world's `/dev`.
     pub devices: Vec<String>,
     /// Whether group 5 (`tty`) exists in this user namespace.
     pub tty_group: bool,
-    /// Whether the container has its own network (then `/sys` can be its own).
+    /// Whether the container has its own network namespace, which allows it its own `/sys`.
     pub own_network: bool,
-    /// Path of our own program, for the mount helpers of an image that has a place for it.
+    /// The path of this program. Images from the built-in templates use it for mount helpers and
+    /// package managers.
     pub own_program: Option<String>,
 }
 
-/// The room, ready to be made.
+/// The root file system and the steps that complete it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
     pub rootfs: String,
@@ -42,10 +46,11 @@ pub struct Plan {
     pub steps: Vec<Step>,
 }
 
-/// Nodes that a container's `/dev` has, where the world has them. There are no others, and none can be made.
+/// The device nodes that a container gets if the world has them. It cannot create others.
 pub const DEVICES: &[&str] = &["null", "zero", "full", "random", "urandom", "tty", "fuse"];
 
-/// What of `/proc` and `/sys` is hidden: files behind `/dev/null`, directories behind an empty one.
+/// The hidden parts of `/proc` and `/sys`. Files are covered by `/dev/null`, directories by an
+/// empty one.
 const MASKED_FILES: &[&str] =
     &["/proc/kcore", "/proc/keys", "/proc/timer_list", "/proc/latency_stats", "/proc/sched_debug"];
 const MASKED_DIRS: &[&str] = &["/proc/acpi", "/proc/scsi", "/sys/firmware"];
@@ -55,7 +60,7 @@ const READ_ONLY: &[&str] =
 impl Plan {
     pub fn make(spec: &Spec, facts: &Facts) -> Result<Self, String> {
         if spec.rootfs.is_empty() {
-            return Err("the configuration has no lxc.rootfs.path".into());
+            return Err(explain("container-no-rootfs", &spec.name).to_string());
         }
         let mut plan = Self {
             rootfs: spec.rootfs.clone(),
@@ -65,7 +70,7 @@ impl Plan {
         plan.proc();
         plan.sys(facts);
         plan.dev(facts);
-        plan.terminals(facts);
+        plan.terminals(spec, facts);
         plan.entries(spec)?;
         plan.helpers(facts);
         plan.masks();
@@ -119,9 +124,11 @@ impl Plan {
         );
     }
 
-    fn terminals(&mut self, facts: &Facts) {
+    fn terminals(&mut self, spec: &Spec, facts: &Facts) {
         let gid = if facts.tty_group { "gid=5,mode=620," } else { "mode=600," };
-        let data = format!("newinstance,{gid}ptmxmode=666,max=1024");
+        // The console and the numbered terminals use pseudo-terminals too.
+        let most = spec.ptys.unwrap_or(1024).max(spec.ttys + 2);
+        let data = format!("newinstance,{gid}ptmxmode=666,max={most}");
         self.mount(
             Mount::fs("devpts", "/dev/pts", Flags::NOSUID.with(Flags::NOEXEC), &data)
                 .create(Create::Dir),
@@ -138,7 +145,7 @@ impl Plan {
             if ["/proc", "/sys", "/dev", "/dev/shm", "/dev/mqueue", "/dev/pts"]
                 .contains(&&*mount.target)
             {
-                continue; // made above, and at least as well
+                continue; // already mounted above, with safe options
             }
             self.mount(mount);
         }
@@ -174,7 +181,7 @@ fn root_flags(options: &str) -> Result<Flags, String> {
             Some((set, true)) => flags = flags.with(set),
             Some((clear, false)) => flags = flags.without(clear),
             None if option == "bind" || option == "rbind" => {}
-            None => return Err(format!("lxc.rootfs.options: no option `{option}`")),
+            None => return Err(explain("container-rootfs-option", option).to_string()),
         }
     }
     Ok(flags)
@@ -201,7 +208,8 @@ mod tests {
             .collect()
     }
 
-    /// A person's mounts come after the room is furnished and before the masks, so that nothing lifts a mask.
+    /// The user's mounts come after the standard ones and before the masks, so they cannot cover a
+    /// mask.
     #[test]
     fn masks_come_last() {
         let plan =
@@ -213,7 +221,7 @@ mod tests {
         );
     }
 
-    /// `/proc/sys` is read-only but for the network's part, which belongs to the container.
+    /// `/proc/sys` is read-only except for the network settings, which belong to the container.
     #[test]
     fn kernel_settings_are_read_only() {
         let plan = plan(&[]);
@@ -227,9 +235,9 @@ mod tests {
         assert!(sys.contains(&("/proc/sys", 1)) && sys.contains(&("/proc/sys/net", 0)));
     }
 
-    /// Without a root there is no plan, and a bad entry is named.
+    /// A missing root and a malformed entry are each reported with their key.
     #[test]
-    fn errors_say_what_is_missing() {
+    fn errors_name_the_key() {
         assert!(
             Plan::make(&Spec::default(), &Facts::default())
                 .unwrap_err()

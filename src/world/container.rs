@@ -1,40 +1,47 @@
-//! The container part of the picture: a fold over its events.
+//! The state of all containers, computed from their events.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
 use super::Name;
-use crate::container::{ContainerEvent, Room};
+use crate::container::{ContainerEvent, Details, Room};
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Picture {
-    /// Every container that exists or ran, by its own name (without `container:`).
+    /// Every container that exists or is running, by its name without the `container:` prefix.
     pub containers: BTreeMap<Name, Container>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Container {
-    /// LXC's word: `STOPPED`, `RUNNING`, …
+    /// The state as LXC names it, such as `STOPPED` or `RUNNING`.
     pub state: String,
-    /// Pid 1's process id in the world; 0 when it does not run.
+    /// The process id of the container's init in the world, or 0 if it is not running.
     pub pid: i32,
-    /// The template it was made from, if `lxc-create` made it.
+    /// The template, if `lxc-create` created the container.
     pub template: Option<String>,
-    /// Bytes of its root filesystem when it was made.
+    /// The size of the root file system when it was created.
     pub bytes: u64,
-    /// What its room is made of, since it last started.
+    /// The root and the mounts, while the container is running.
     pub room: Option<Room>,
-    /// Those that are in it by `lxc-attach`: process id → command.
+    /// The commands that `lxc-attach` is running, by process id.
     pub attached: BTreeMap<i32, Vec<String>>,
-    /// Its own writable branch, the bytes of the files there, and how many names, whiteouts and the union's own among them.
+    /// The container's writable branch: its path, the size of its files, and the number of its
+    /// entries including whiteouts and the union's own files.
     pub wrote: Option<(String, u64, u64)>,
+    /// The path of the root file system at creation or at the last start.
+    pub rootfs: String,
+    /// The addresses, namespaces and processes, while the container is running.
+    pub details: Details,
+    /// How often the container has started, including reboots.
+    pub starts: u32,
 }
 
 impl Picture {
-    /// Folds one event, reported by `who`, into the picture.
+    /// Applies one event that `who` reported.
     pub fn apply(&mut self, who: &str, happening: &ContainerEvent) {
         let name = who.strip_prefix("container:").unwrap_or(who);
         if matches!(happening, ContainerEvent::Destroyed) {
@@ -44,15 +51,16 @@ impl Picture {
         self.containers.entry(name.into()).or_default().apply(happening);
     }
 
-    /// Whether these exist and no others, but for those that run.
+    /// Returns true if `names` are exactly the known containers, apart from running ones.
     pub fn has(&self, names: &[Name]) -> bool {
-        let is_there =
+        let is_expected =
             |(name, container): (&Name, &Container)| names.contains(name) || container.pid > 0;
         names.iter().all(|name| self.containers.contains_key(name))
-            && self.containers.iter().all(is_there)
+            && self.containers.iter().all(is_expected)
     }
 
-    /// These exist. Of one that was made by hand, or removed so, nobody tells.
+    /// Records which containers exist on disk. No event reports one that was created or removed by
+    /// hand.
     pub fn found(&mut self, names: &[Name]) {
         self.containers.retain(|name, container| names.contains(name) || container.pid > 0);
         for name in names {
@@ -62,7 +70,7 @@ impl Picture {
         }
     }
 
-    /// None of them runs any more.
+    /// Marks every container as stopped.
     pub fn closed(&mut self) {
         let ran = self.containers.values_mut().filter(|container| container.state != "STOPPED");
         ran.for_each(|container| container.state("STOPPED", 0));
@@ -70,16 +78,26 @@ impl Picture {
 }
 
 impl Container {
+    /// Returns the upper directory of the container's root, if that is a mounted overlay.
+    pub fn writable_layer(&self) -> Option<&str> {
+        self.details.layers.first()?.strip_suffix("=rw")
+    }
+
     fn apply(&mut self, happening: &ContainerEvent) {
         match happening {
-            ContainerEvent::Created { template, bytes, .. } => {
+            ContainerEvent::Created { template, rootfs, bytes } => {
+                self.rootfs.clone_from(rootfs);
                 (self.template, self.bytes) = (Some(template.clone()), *bytes);
                 if self.state.is_empty() {
                     self.state = "STOPPED".into();
                 }
             }
             ContainerEvent::State { state, pid } => self.state(state, *pid),
-            ContainerEvent::Room(room) => self.room = Some(room.clone()),
+            ContainerEvent::Room(room) => {
+                self.rootfs.clone_from(&room.rootfs);
+                self.room = Some(room.clone());
+            }
+            ContainerEvent::Inspected(details) => self.details = details.clone(),
             ContainerEvent::Attached { pid, command } => {
                 self.attached.insert(*pid, command.clone());
             }
@@ -89,9 +107,11 @@ impl Container {
     }
 
     fn state(&mut self, state: &str, pid: i32) {
+        // Unfreezing also reports RUNNING, but with the same init process.
+        self.starts += u32::from(state == "RUNNING" && pid != self.pid);
         (self.state, self.pid) = (state.into(), pid);
         if state == "STOPPED" {
-            (self.pid, self.room) = (0, None);
+            (self.pid, self.room, self.details) = (0, None, Details::default());
             self.attached.clear();
         }
     }
@@ -101,9 +121,10 @@ impl Container {
 mod tests {
     use super::*;
 
-    /// Who exists is seen on the disk: a container may be made with mkdir, and go with rm.
+    /// A container can be created with `mkdir` and removed with `rm`, so the disk decides which
+    /// exist.
     #[test]
-    fn containers_made_by_hand_are_there() {
+    fn containers_made_by_hand_are_listed() {
         let mut picture = Picture::default();
         for (who, state, pid) in
             [("container:runs", "RUNNING", 7), ("container:gone", "STOPPED", 0)]

@@ -1,4 +1,4 @@
-//! Becoming a program, and how its end is told.
+//! Executing a program, and converting its wait status to an exit code.
 
 use std::os::unix::process::CommandExt;
 use std::process::Command;
@@ -8,25 +8,26 @@ use nix::sys::wait::WaitStatus;
 use super::Error;
 use crate::sandbox::inherited;
 
-/// Where a container's programs are.
+/// The default search path in a container.
 pub const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// Names and values; of a name that comes twice the later one counts.
+/// Variable names and values. If a name occurs twice, the later value applies.
 pub type Environment = Vec<(String, String)>;
 
-/// Becomes a program; returns only if that fails. A name without `/` is looked for in the `PATH` of `environment`.
+/// Executes a program, and returns only on failure. A name without `/` is searched in the `PATH` of
+/// `environment`.
 pub fn become_program(command: &[String], environment: &Environment) -> Error {
     let (program, args) =
         command.split_first().map_or(("", &[][..]), |(program, args)| (program.as_str(), args));
-    let _ = inherited::close_the_rest(); // ours are marked anyway
+    let _ = inherited::close_the_rest(); // this program's descriptors are close-on-exec anyway
     reset_signals();
     let source =
         Command::new(program).args(args).env_clear().envs(environment.iter().cloned()).exec();
     Error::Io { doing: format!("Failed to exec \"{program}\""), source }
 }
 
-/// Every signal unblocked and at its default, as a program expects.
-fn reset_signals() {
+/// Unblocks all signals and restores their default actions, as a new program expects.
+pub(super) fn reset_signals() {
     use nix::sys::signal::{SigHandler, SigSet, Signal, signal};
     let _ = SigSet::empty().thread_set_mask();
     for number in Signal::iterator().filter(|s| ![Signal::SIGKILL, Signal::SIGSTOP].contains(s)) {
@@ -35,7 +36,7 @@ fn reset_signals() {
     }
 }
 
-/// A process's end as a shell tells it: its exit code, or 128 and the signal.
+/// Returns the exit code that a shell would report: the process's own, or 128 plus the signal.
 pub fn code_of(status: WaitStatus) -> i32 {
     match status {
         WaitStatus::Exited(_, code) => code,
@@ -44,10 +45,20 @@ pub fn code_of(status: WaitStatus) -> i32 {
     }
 }
 
-/// The exit code for a program that could not be run: 127 when there is none, else 126.
+/// Returns the exit code for a program that could not be executed: 127 if it does not exist, else
+/// 126.
 pub fn code_of_failure(error: &Error) -> i32 {
     match error {
         Error::Io { source, .. } if source.kind() == std::io::ErrorKind::NotFound => 127,
         _ => 126,
+    }
+}
+
+/// Ignores Ctrl-C and Ctrl-\ in a process that waits for a command, which receives them itself.
+pub(super) fn ignore_keyboard_signals() {
+    use nix::sys::signal::{SigHandler, Signal, signal};
+    for number in [Signal::SIGINT, Signal::SIGQUIT] {
+        // SAFETY: ignoring a signal installs no handler.
+        let _ = unsafe { signal(number, SigHandler::SigIgn) };
     }
 }

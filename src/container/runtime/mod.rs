@@ -1,53 +1,71 @@
-//! # The runtime: a plan carried out
+//! # The container runtime
 //!
-//! A start takes four processes.
+//! Starting a container involves four processes:
 //!
 //! ```text
-//! lxc-start ──fork──▶ monitor ──clone(user,uts,ipc,net)──▶ holder   (its namespaces are all that matters; it only waits)
-//!     │                  │
-//!     │                  └──clone(pid,mnt)──▶ pid 1:  enter holder's uts, ipc, net
-//!     │                                               pick up mounts of the world, change the root, furnish it
-//!     │                                               enter holder's user namespace, copy the mounts (now locked)
-//!     │                                               drop capabilities, become /sbin/init
-//!     ◀──running─────────┘  (the pipe to pid 1 closes on exec)
+//! lxc-start ─fork─▶ monitor ─clone(user,uts,ipc,net)─▶ holder: only keeps its namespaces alive
+//!     │                │
+//!     │                └─clone(pid,mnt)─▶ PID 1: enter the holder's uts, ipc and net namespaces
+//!     │                                          open the world's mounts, pivot_root, mount
+//!     │                                          send the terminals to the monitor and wait
+//!     │                                          enter the holder's user namespace
+//!     │                                          drop capabilities, exec /sbin/init
+//!     ◀──── running ───┘  (the socket to PID 1 closes on exec)
 //! ```
 //!
-//! Why the user namespace comes last: what is mounted before belongs to the world's root, and in the copy that the container
-//! gets the kernel locks it. So masks stay, read-only stays read-only; and all powers that root in the container has are
-//! powers over its own namespaces, whether the world was opened by root or by an ordinary user.
+//! The user namespace comes last for a reason. Everything mounted earlier belongs to the world's
+//! root, and the kernel locks it in the container's copy. Masks therefore stay in place and
+//! read-only mounts stay read-only. Root in the container has privileges only over the container's
+//! own namespaces, whether root or an ordinary user opened the world.
 //!
-//! * [`store`]: `/var/lib/lxc`: configurations, includes, names. [`rootfs`]: root filesystems.
-//! * [`start`], [`spawn`]: the monitor and its children. [`init_process`]: what pid 1 does until it becomes the container's program.
-//! * [`monitor`]: the loop that waits, answers and reports. [`client`]: how the commands ask it.
-//! * [`inspect`]: what a running container's room is made of, read from the kernel.
-//! * [`attach`]: enters a running container. [`terminal`]: a terminal passed through.
-//! * [`network`]: what its name says. [`sys`]: system calls.
+//! * On disk: [`store`] (configs and names), [`rootfs`] (root file systems), `unpack` (images).
+//! * Starting: [`start`], [`spawn`], [`init_process`], `confine`, `small_init`, `hooks`,
+//!   `helper_mounts` (unions and volumes), [`network`], `cgroup`.
+//! * Running: [`monitor`] with `consoles`, `freeze` and `host_programs`; [`inspect`] reads `/proc`.
+//! * For the commands: [`client`] talks to the monitor, [`attach`] enters a container, and
+//!   [`terminal`] connects the user's terminal to it.
 
 pub mod attach;
+pub(crate) mod cgroup;
 pub mod client;
+mod confine;
+mod consoles;
 pub mod exec;
+mod freeze;
+mod helper_mounts;
+mod hooks;
+pub(crate) mod host_programs;
 pub mod init_process;
 pub mod inspect;
 pub mod monitor;
 pub mod network;
 pub mod rootfs;
+mod small_init;
 pub mod spawn;
 pub mod start;
 pub mod store;
 pub mod sys;
 pub mod terminal;
+pub(crate) mod unpack;
 
-/// What went wrong: what was being done, to what, and why it failed.
+use crate::files::FileError;
+use crate::i18n::Message;
+
+/// Why an operation on a container failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
     Config(#[from] super::config::Malformed),
+    /// A system call failed. `doing` is the file, config key or call that was involved.
     #[error("{doing}: {source}")]
     Io { doing: String, source: std::io::Error },
     #[error(transparent)]
     Sandbox(#[from] crate::sandbox::Error),
+    /// A finished message, usually from another process.
     #[error("{0}")]
     Said(String),
+    #[error(transparent)]
+    Explained(#[from] Message),
 }
 
 impl Error {
@@ -56,10 +74,24 @@ impl Error {
     }
 }
 
-/// Says what was being done when something failed.
+impl From<FileError> for Error {
+    fn from(error: FileError) -> Self {
+        Self::Explained(error.message())
+    }
+}
+
+/// Adds context to an I/O error.
 pub trait Doing<T> {
-    /// Adds the words; they are made only on failure.
+    /// Converts the error to [`Error::Io`]. `words` is evaluated only on failure.
     fn doing<S: Into<String>>(self, words: impl FnOnce() -> S) -> Result<T, Error>;
+
+    /// Converts the error to [`Error::Io`], naming the file that was involved.
+    fn at(self, path: impl AsRef<std::path::Path>) -> Result<T, Error>
+    where
+        Self: Sized,
+    {
+        self.doing(|| path.as_ref().display().to_string())
+    }
 }
 
 impl<T, E: Into<std::io::Error>> Doing<T> for Result<T, E> {

@@ -1,143 +1,138 @@
-//! The monitor: one small process beside each running container.
+//! The monitor: one small process for each running container.
 //!
-//! It is pid 1's parent, so it learns how pid 1 ended; it answers the `lxc-*` commands
-//! on a Unix socket, and reports to the world what happens. When it is killed the kernel ends pid 1, and with
-//! pid 1 everything in the container.
+//! It is the parent of the container's init, so it learns how init ended. It holds the terminals,
+//! answers the `lxc-*` commands on a Unix socket, and reports events to the world. If it is killed,
+//! the kernel kills init and with it every process in the container.
 
 use std::fs;
 use std::io;
-use std::os::fd::AsFd;
+use std::os::fd::{AsFd, AsRawFd};
 use std::os::unix::fs::DirBuilderExt;
 use std::os::unix::net::{UnixListener, UnixStream};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
-use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::waitpid;
 
 use super::super::protocol::{Reply, Request, State, Status};
-use super::super::{ContainerEvent, Room};
+use super::super::{ContainerEvent, Details, Room};
+use super::cgroup::Cgroups;
 use super::client::Client;
+use super::consoles::Consoles;
 use super::exec::code_of;
+use super::init_process::configured_environment;
 use super::spawn::{Launch, Running, spawn};
 use super::store::ContainerDir;
-use super::{Doing, Error, inspect};
+use super::{Doing, Error, freeze, helper_mounts, hooks, host_programs};
+use super::{inspect, network, rootfs, sys};
+use crate::i18n::Message;
 use crate::world::reporter::{Introduction, Question};
 use crate::world::wire::{read_frame, socket_path, write_frame};
 use crate::world::{Reporter, What};
 
-/// How often the processes are looked at while somebody watches.
-const LOOK: Duration = Duration::from_millis(500);
-/// While no process comes or goes in the world, only every so many looks are thorough.
-const REST: u32 = 4;
-/// How long a command may take to say what it wants.
-const PATIENCE: Duration = Duration::from_millis(500);
-
-/// Pid 1 ended by SIGHUP, or as if: a `reboot` in the container. Source: reboot(2).
+/// How often the container is checked for changes while a keeper is connected.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// While no process in the world starts or ends, the container is inspected only this often.
+const IDLE_INTERVAL: Duration = Duration::from_secs(2);
+/// How long a client may take to send a request or to accept a reply.
+const CLIENT_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long the monitor waits for its last events to reach the keeper.
+const FLUSH_TIMEOUT: Duration = Duration::from_millis(100);
+/// The exit code of an init that was killed by SIGHUP, which is how reboot(2) ends a container.
 const REBOOT: i32 = 129;
 
-/// How long the last report may take.
-const LAST_WORDS: Duration = Duration::from_millis(100);
-
 pub struct Monitor {
-    place: ContainerDir,
     listener: UnixListener,
     running: Running,
+    consoles: Consoles,
     status: Status,
-    clients: Vec<Guest>,
+    clients: Vec<Connection>,
     reporter: Reporter,
-    everybody: Vec<i32>,
-    turns: u32,
-    room: Room,
+    reported: Reported,
 }
 
-/// A connected command, and what it holds until it goes.
-struct Guest {
+/// A connected command and what it holds until it disconnects.
+struct Connection {
     stream: UnixStream,
     attached: Option<i32>,
+    terminal: Option<usize>,
+}
+
+/// The result of the last inspection.
+#[derive(Default)]
+struct Reported {
+    at: Option<Instant>,
+    world_pids: Vec<i32>,
+    room: Room,
+    details: Details,
+}
+
+/// The descriptors that are ready.
+#[derive(Default)]
+struct Ready {
+    init: bool,
+    listener: bool,
+    packages: bool,
+    terminals: Vec<usize>,
+    clients: Vec<usize>,
 }
 
 impl Monitor {
-    /// Starts the container and opens the socket.
+    /// Opens the socket and starts the container.
     pub fn begin(launch: &Launch) -> Result<Self, Error> {
         let listener = listen(&launch.place)?;
-        let begun = Self::with_listener(launch, listener);
-        if begun.is_err() {
-            let _ = fs::remove_file(launch.place.socket());
-        }
-        begun
+        let started = boot(launch).inspect_err(|_| drop(fs::remove_file(launch.place.socket())));
+        let (running, consoles, status) = started?;
+        let (reporter, reported) = (Reporter::silent(&launch.place.name), Reported::default());
+        Ok(Self { listener, running, consoles, status, clients: Vec::new(), reporter, reported })
     }
 
-    fn with_listener(launch: &Launch, listener: UnixListener) -> Result<Self, Error> {
-        let spec = &launch.spec;
-        let running = spawn(launch)?;
-        let status = Status {
-            state: State::Running,
-            pid: running.pid.as_raw(),
-            addresses: spec.net.values().flat_map(|n| n.ipv4.clone()).collect(),
-        };
-        Ok(Self {
-            place: launch.place.clone(),
-            listener,
-            running,
-            status,
-            clients: Vec::new(),
-            reporter: Reporter::silent(&launch.place.name),
-            everybody: Vec::new(),
-            turns: 0,
-            room: Room::default(),
-        })
+    /// Treats `stream` as a client that has requested the console.
+    pub(super) fn give_console(&mut self, stream: UnixStream) {
+        self.clients.push(Connection { stream, attached: None, terminal: None });
+        let _ = self.give_terminal(self.clients.len() - 1, Some(0));
     }
 
-    /// Watches until the container ends; gives pid 1's exit code.
+    /// Serves the container until it stops. Returns the exit code of init.
     pub fn watch(mut self, launch: &Launch) -> i32 {
-        drop(self.running.holder.take());
-        self.introduce(launch);
+        self.connect_to_keeper(&launch.place);
         loop {
-            while !self.turn(launch).unwrap_or(true) {}
+            drop(self.running.holder.take());
+            self.inspect(launch);
+            self.set_state(State::Running);
+            while !self.serve_once(launch).unwrap_or(true) {}
             let code = waitpid(self.running.pid, None).map_or(1, code_of);
-            if code != REBOOT || self.begin_again(launch).is_err() {
-                self.end();
+            network::remove_named_links(&launch.spec);
+            let reboots = code == REBOOT && !launch.style.under_small_init;
+            if !reboots || self.status.state == State::Stopping || self.reboot(launch).is_err() {
+                self.finish(launch, code);
                 return code;
             }
         }
     }
 
-    fn begin_again(&mut self, launch: &Launch) -> Result<(), Error> {
-        self.running = spawn(launch)?;
-        drop(self.running.holder.take());
-        self.status.pid = self.running.pid.as_raw();
-        self.set_state(State::Running);
+    fn reboot(&mut self, launch: &Launch) -> Result<(), Error> {
+        self.clients.retain(|client| client.terminal.is_none());
+        (self.running, self.consoles, self.status) = boot(launch)?;
+        self.reported = Reported::default();
         Ok(())
     }
 
-    /// Connects to the world and says what there is.
-    fn introduce(&mut self, launch: &Launch) {
-        let name = format!("container:{}", self.place.name);
+    fn connect_to_keeper(&mut self, place: &ContainerDir) {
+        let name = format!("container:{}", place.name);
         let introduction =
             Introduction { name, role: "container".into(), ..Introduction::default() };
-        let answer =
-            |question: Question| question.answer(Err("a container is asked by `lxc-info`".into()));
-        if let Ok(reporter) = Reporter::connect(&socket_path(), introduction, answer) {
+        let refuse = |question: Question| {
+            question.answer(Err(Message::new("container-use-lxc-info").to_string()));
+        };
+        if let Ok(reporter) = Reporter::connect(&socket_path(), introduction, refuse) {
             self.reporter = reporter;
         }
-        if self.reporter.is_watched() {
-            self.look_at_room(launch);
-        }
-        self.set_state(State::Running);
     }
 
-    /// Reports what the room is made of, when that has changed.
-    fn look_at_room(&mut self, launch: &Launch) {
-        let room = inspect::room(launch, &self.running);
-        if room != self.room {
-            self.room.clone_from(&room);
-            self.report(ContainerEvent::Room(room));
-        }
-    }
-
-    fn report(&self, happening: ContainerEvent) {
-        self.reporter.report(None, What::Container(happening));
+    fn report(&self, event: ContainerEvent) {
+        self.reporter.report(None, What::Container(event));
     }
 
     fn set_state(&mut self, state: State) {
@@ -146,133 +141,204 @@ impl Monitor {
         self.report(ContainerEvent::State { state: state.word().into(), pid });
     }
 
-    /// Waits for one thing and does it; `true` when pid 1 has ended.
-    fn turn(&mut self, launch: &Launch) -> io::Result<bool> {
+    /// Reports changes of the container's mounts and processes. Mounting something takes a
+    /// process, so little can have changed while the world's processes stay the same.
+    fn inspect(&mut self, launch: &Launch) {
+        if !self.reporter.is_watched() {
+            return;
+        }
+        let world_pids = inspect::everybody();
+        let is_recent = self.reported.at.is_some_and(|at| at.elapsed() < IDLE_INTERVAL);
+        if is_recent && world_pids == self.reported.world_pids {
+            return;
+        }
+        let room = inspect::room(launch, &self.running);
+        let details = inspect::details(&launch.spec, self.status.pid);
+        if room != self.reported.room {
+            self.report(ContainerEvent::Room(room.clone()));
+        }
+        if details != self.reported.details {
+            self.report(ContainerEvent::Inspected(details.clone()));
+        }
+        self.reported = Reported { at: Some(Instant::now()), world_pids, room, details };
+    }
+
+    /// Waits for activity and handles it. Returns true when init has ended.
+    fn serve_once(&mut self, launch: &Launch) -> io::Result<bool> {
         let ready = self.wait()?;
-        if ready.ended {
-            return Ok(true);
+        ready.terminals.iter().for_each(|number| self.consoles.drain(*number));
+        if ready.init {
+            // The console's last output still has to reach its log.
+            return Ok(ready.terminals.is_empty());
         }
-        for at in ready.clients.into_iter().rev() {
-            self.serve(at);
+        for index in ready.clients.into_iter().rev() {
+            self.serve(index);
         }
-        if ready.knocked {
-            self.welcome();
+        if ready.listener {
+            self.accept();
         }
-        if self.reporter.is_watched() {
-            self.look(launch);
+        if let Some(listener) = self.running.packages.take_if(|_| ready.packages) {
+            std::thread::spawn(move || host_programs::serve(&listener));
+        }
+        let is_due = self.reported.at.is_none_or(|at| at.elapsed() >= POLL_INTERVAL);
+        if ready.terminals.is_empty() || is_due {
+            self.inspect(launch);
         }
         Ok(false)
     }
 
     fn wait(&self) -> io::Result<Ready> {
-        let on = |fd| PollFd::new(fd, PollFlags::POLLIN);
-        let mut fds = vec![on(self.running.process.as_fd()), on(self.listener.as_fd())];
-        fds.extend(self.clients.iter().map(|c| on(c.stream.as_fd())));
-        let patience = if self.reporter.is_watched() { LOOK } else { Duration::from_secs(3600) };
-        let timeout = PollTimeout::try_from(patience).unwrap_or(PollTimeout::MAX);
-        match poll(&mut fds, timeout) {
-            Ok(_) => {}
-            Err(nix::errno::Errno::EINTR) => return Ok(Ready::default()),
-            Err(e) => return Err(e.into()),
-        }
-        let any = |at: usize| fds[at].any().unwrap_or(false);
+        let (numbers, masters): (Vec<_>, Vec<_>) = self.consoles.unattended().unzip();
+        let mut fds = vec![self.running.process.as_fd(), self.listener.as_fd()];
+        fds.extend(masters);
+        fds.extend(self.clients.iter().map(|client| client.stream.as_fd()));
+        fds.extend(self.running.packages.as_ref().map(AsFd::as_fd));
+        let mut fds: Vec<_> =
+            fds.into_iter().map(|fd| PollFd::new(fd, PollFlags::POLLIN)).collect();
+        let interval = PollTimeout::try_from(POLL_INTERVAL).unwrap_or(PollTimeout::MAX);
+        match poll(&mut fds, if self.reporter.is_watched() { interval } else { PollTimeout::NONE })
+        {
+            Err(Errno::EINTR) => return Ok(Ready::default()),
+            result => result?,
+        };
+        // The results are consumed in the order in which the descriptors were added.
+        let mut results = fds.iter().map(PollFd::revents).map(|e| e.unwrap_or(PollFlags::empty()));
+        let mut next = |wanted| results.next().is_some_and(|events| events.intersects(wanted));
+        let any = PollFlags::all();
         Ok(Ready {
-            ended: any(0),
-            knocked: any(1),
-            clients: (0..self.clients.len()).filter(|i| any(2 + i)).collect(),
+            init: next(any),
+            listener: next(any),
+            terminals: numbers.into_iter().filter(|_| next(PollFlags::POLLIN)).collect(),
+            clients: (0..self.clients.len()).filter(|_| next(any)).collect(),
+            packages: next(any),
         })
     }
 
-    fn welcome(&mut self) {
+    fn accept(&mut self) {
         let Ok((stream, _)) = self.listener.accept() else { return };
-        let _ = stream.set_read_timeout(Some(PATIENCE));
-        let _ = stream.set_write_timeout(Some(PATIENCE));
-        self.clients.push(Guest { stream, attached: None });
-        self.serve(self.clients.len() - 1);
+        let _ = stream.set_read_timeout(Some(CLIENT_TIMEOUT));
+        let _ = stream.set_write_timeout(Some(CLIENT_TIMEOUT));
+        self.clients.push(Connection { stream, attached: None, terminal: None });
     }
 
-    /// Answers the next request of a client; one that has gone has left the container.
-    fn serve(&mut self, at: usize) {
-        let asked = read_frame::<Request>(&mut self.clients[at].stream);
-        let answered = match asked {
-            Ok(request) => {
-                let reply =
-                    self.reply(at, request).unwrap_or_else(|e| Reply::Refused(e.to_string()));
-                write_frame(&mut self.clients[at].stream, &reply)
+    /// Answers a client's next request, or releases what it held if it has disconnected.
+    fn serve(&mut self, index: usize) {
+        let answered = read_frame(&mut self.clients[index].stream).and_then(|request| {
+            if let Request::Terminal(wanted) = request {
+                return self.give_terminal(index, wanted);
             }
-            Err(e) => Err(e),
-        };
+            let reply =
+                self.reply(index, request).unwrap_or_else(|e| Reply::Refused(e.to_string()));
+            write_frame(&mut self.clients[index].stream, &reply)
+        });
         if answered.is_err() {
-            let gone = self.clients.swap_remove(at);
-            gone.attached
-                .into_iter()
-                .for_each(|pid| self.report(ContainerEvent::Detached { pid, code: 137 }));
+            let gone = self.clients.swap_remove(index);
+            if let Some(number) = gone.terminal {
+                self.consoles.release(number);
+            }
+            if let Some(pid) = gone.attached {
+                self.report(ContainerEvent::Detached { pid, code: 137 });
+            }
         }
     }
 
-    fn reply(&mut self, at: usize, request: Request) -> Result<Reply, Error> {
+    fn reply(&mut self, index: usize, request: Request) -> Result<Reply, Error> {
         match request {
             Request::Status => return Ok(Reply::Status(self.status.clone())),
-            Request::Halt => {
-                kill(self.running.pid, Signal::SIGPWR).doing(|| "ask pid 1 to end")?;
-                self.set_state(State::Stopping);
+            Request::Halt => self.stop(self.status.halt_signal)?,
+            Request::Kill => self.stop(libc::SIGKILL)?,
+            Request::Freeze if self.status.state == State::Running => {
+                freeze::freeze(self.status.pid);
+                self.set_state(State::Frozen);
             }
-            Request::Kill => {
-                kill(self.running.pid, Signal::SIGKILL).doing(|| "kill pid 1")?;
-                self.set_state(State::Stopping);
+            Request::Unfreeze if self.status.state == State::Frozen => {
+                freeze::thaw(self.status.pid);
+                self.set_state(State::Running);
             }
             Request::Attached { pid, command } => {
-                self.clients[at].attached = Some(pid);
+                self.clients[index].attached = Some(pid);
                 self.report(ContainerEvent::Attached { pid, command });
             }
             Request::Detached { pid, code } => {
-                self.clients[at].attached = None;
+                self.clients[index].attached = None;
                 self.report(ContainerEvent::Detached { pid, code });
             }
+            Request::Freeze | Request::Unfreeze | Request::Terminal(_) => {}
         }
         Ok(Reply::Done)
     }
 
-    /// Looks at the room again where a process came or went: who mounts something is one.
-    fn look(&mut self, launch: &Launch) {
-        self.turns += 1;
-        let all = inspect::everybody();
-        if all == self.everybody && !self.turns.is_multiple_of(REST) {
-            return;
+    fn stop(&mut self, signal: i32) -> Result<(), Error> {
+        if self.status.state == State::Frozen {
+            freeze::thaw(self.status.pid);
         }
-        self.everybody = all;
-        self.look_at_room(launch);
+        // SAFETY: the call takes no pointers. `nix` has no type for real-time signals.
+        Errno::result(unsafe { libc::kill(self.status.pid, signal) }).doing(|| "kill")?;
+        self.set_state(State::Stopping);
+        Ok(())
     }
 
-    fn end(&mut self) {
-        self.set_state(State::Stopped);
-        let _ = fs::remove_file(self.place.socket());
-        self.reporter.flush(LAST_WORDS);
-        self.clients.clear();
+    fn give_terminal(&mut self, index: usize, wanted: Option<usize>) -> io::Result<()> {
+        let client = &mut self.clients[index];
+        match self.consoles.take(wanted) {
+            Err(why) => write_frame(&mut client.stream, &Reply::Refused(why.to_string())),
+            Ok((number, master, backlog)) => {
+                client.terminal = Some(number);
+                write_frame(&mut client.stream, &Reply::Terminal { number, backlog })?;
+                Ok(sys::send_fds(&client.stream, 0, &[master.as_raw_fd()])?)
+            }
+        }
+    }
+
+    /// Cleans up after init has ended. Clients stay connected until then, so `lxc-stop` returns
+    /// only when the container can be started again.
+    fn finish(self, launch: &Launch, code: i32) {
+        let Launch { place, spec, .. } = launch;
+        Cgroups::of(place).remove();
+        helper_mounts::release(place, Some(spec));
+        self.report(ContainerEvent::State { state: State::Stopped.word().into(), pid: 0 });
+        let _ = launch.pidfile.as_ref().map(fs::remove_file);
+        let _ = fs::remove_file(place.socket());
+        // There is no command left to which a failure could be reported.
+        let _ = hooks::run("post-stop", spec, Some(&place.config_path()), None);
+        if spec.ephemeral && rootfs::destroy(place).is_ok() {
+            self.report(ContainerEvent::Destroyed);
+        }
+        self.reporter.flush(FLUSH_TIMEOUT);
+        for mut client in self.clients.into_iter().filter(|client| client.terminal == Some(0)) {
+            let _ = write_frame(&mut client.stream, &Reply::Ended(code));
+        }
     }
 }
 
-/// What can be done now.
-#[derive(Default)]
-struct Ready {
-    ended: bool,
-    knocked: bool,
-    clients: Vec<usize>,
+/// Starts init, for the first time or after a reboot.
+fn boot(launch: &Launch) -> Result<(Running, Consoles, Status), Error> {
+    let spec = &launch.spec;
+    let open = |path| fs::File::options().create(true).append(true).open(path).at(path);
+    let log = spec.console_log.as_ref().map(open).transpose()?;
+    let mut running = spawn(launch)?;
+    let consoles = Consoles::new(std::mem::take(&mut running.terminals), log);
+    let status = Status {
+        state: State::Running,
+        pid: running.pid.as_raw(),
+        addresses: inspect::addresses(spec),
+        links: running.links.clone(),
+        halt_signal: spec.halt_signal.unwrap_or(libc::SIGPWR),
+        dropped_capabilities: spec.dropped_capabilities(),
+        environment: configured_environment(spec),
+    };
+    Ok((running, consoles, status))
 }
 
-/// Opens the socket, taking the place of one whose monitor is gone.
+/// Opens the monitor's socket, replacing one that a killed monitor has left.
 fn listen(place: &ContainerDir) -> Result<UnixListener, Error> {
     let path = place.socket();
     if let Some(folder) = path.parent() {
-        fs::DirBuilder::new()
-            .recursive(true)
-            .mode(0o711)
-            .create(folder)
-            .doing(|| format!("make {}", folder.display()))?;
+        fs::DirBuilder::new().recursive(true).mode(0o711).create(folder).at(folder)?;
     }
     if matches!(Client::connect(place), Ok(Some(_))) {
         return Err(Error::said("Container is already running"));
     }
     let _ = fs::remove_file(&path);
-    UnixListener::bind(&path).doing(|| format!("open the socket {}", path.display()))
+    UnixListener::bind(&path).at(&path)
 }

@@ -1,235 +1,237 @@
-//! A container's network: pairs of virtual interfaces, one end on a bridge of the world, one in the container.
+//! A container's network: veth pairs with one end in the container and one on a bridge.
 //!
-//! The bridge `lxcbr0` (10.0.3.1/24) is made when the first container wants it. A container on it that is configured without an
-//! address gets one that it keeps as long as the world lives, as LXC's own DHCP server would give it, and a route
-//! through the bridge. Whether the world may make interfaces is up to its kernel; when it may not, the start fails and says so.
+//! Each server's bridge `lxcbr0` (10.0.3.1/24 on server1) is created on first use. There is no DHCP
+//! server. Instead, an interface without a configured address is assigned one in its bridge's
+//! network, with the bridge as its gateway, and keeps it for as long as the world runs.
 //!
-//! Source: lxc.container.conf(5) "NETWORK", veth(4), rtnetlink(7).
+//! See "NETWORK" in lxc.container.conf(5), and veth(4).
 
 use std::fs;
-use std::io;
+use std::io::{self, Write};
 use std::net::{IpAddr, Ipv4Addr};
+use std::path::PathBuf;
 
-use futures::TryStreamExt;
-use rtnetlink::packet_route::link::LinkMessage;
-use rtnetlink::{Handle, LinkBridge, LinkUnspec, LinkVeth, RouteMessageBuilder, new_connection};
+use xxhash_rust::xxh64::xxh64;
 
 use super::super::spec::{Net, Spec};
-use super::store::runtime_dir;
+use super::super::values::hardware_address;
+use super::super::wording::explain;
+use super::store::{ContainerDir, runtime_dir, server_number};
 use super::{Doing, Error};
+use crate::i18n::Message;
+use crate::sandbox::netlink::{Netlink, Setting};
 
-/// LXC's own bridge.
+/// LXC's default bridge.
 const BRIDGE: &str = "lxcbr0";
-const BRIDGE_ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 0, 3, 1);
-const BRIDGE_BITS: u8 = 24;
-/// The first and the last address for containers: 10.0.3.10 to 10.0.3.254.
-const FIRST: u8 = 10;
-const LAST: u8 = 254;
+const BRIDGE_PREFIX: u8 = 24;
+/// LXC's MAC address for that bridge. Without a fixed one, the bridge's address would change as
+/// containers come and go, and the others would lose their gateway for several seconds.
+const BRIDGE_MAC: [u8; 6] = [0x00, 0x16, 0x3e, 0, 0, 0];
+/// The last bytes of the addresses that are assigned, such as 10.0.3.10 to 10.0.3.254.
+const ASSIGNED: std::ops::RangeInclusive<u8> = 10..=254;
+/// The MAC address of an interface whose config has none.
+pub(crate) const DEFAULT_MAC: &str = "00:16:3e:xx:xx:xx";
 
-/// Gives each interface on [`BRIDGE`] that has no address one of its own, and the bridge as its gateway.
+/// Returns the address of `lxcbr0`: 10.0.3.1 on server1, 10.0.4.1 on server2, and so on.
+fn default_gateway() -> Ipv4Addr {
+    Ipv4Addr::new(10, 0, server_number().saturating_add(2), 1)
+}
+
+/// Creates `lxcbr0` if it does not exist.
+pub(crate) fn create_default_bridge() -> Result<(), Error> {
+    bridge(&open()?, BRIDGE).map(drop)
+}
+
+/// Assigns addresses to the interfaces that have none, for a container in the default directory.
 pub fn assign(spec: &mut Spec) -> Result<(), Error> {
-    let name = spec.name.clone();
-    for (number, net) in &mut spec.net {
-        if net.kind == "veth" && net.ipv4.is_empty() && net.link.as_deref() == Some(BRIDGE) {
-            let address = lease(&format!("{name}.{number}"))?;
-            net.ipv4 = vec![format!("{address}/{BRIDGE_BITS}")];
-            net.gateway.get_or_insert_with(|| BRIDGE_ADDRESS.to_string());
+    assign_for(&ContainerDir::new(&spec.name), spec)
+}
+
+/// Fills in the IPv4 address, gateway and MAC address of each veth interface.
+pub(super) fn assign_for(place: &ContainerDir, spec: &mut Spec) -> Result<(), Error> {
+    for (number, net) in spec.net.iter_mut().filter(|(_, net)| net.kind == "veth") {
+        let owner = format!("{}.{number}", place.id());
+        // The same digits at every start keep other machines' ARP caches valid.
+        let pattern = net.hwaddr.as_deref().unwrap_or(DEFAULT_MAC);
+        let mac = hardware_address(pattern, xxh64(owner.as_bytes(), 0))?;
+        net.hwaddr = Some(mac.map(|byte| format!("{byte:02x}")).join(":"));
+
+        let bridge = net.link.as_deref().map(bridge_address).transpose()?.flatten();
+        if let (Some((gateway, prefix @ ..=24)), true) = (bridge, net.ipv4.is_empty()) {
+            net.ipv4 = vec![format!("{}/{prefix}", lease(&owner, gateway)?)];
+            net.gateway.get_or_insert_with(|| "auto".into());
+        }
+        if net.gateway.as_deref() == Some("auto") {
+            let gateway = bridge.map_or_else(default_gateway, |(address, _)| address);
+            net.gateway = Some(gateway.to_string());
         }
     }
     Ok(())
 }
 
-/// The address noted down for an interface, or a free one, noted down now.
-fn lease(who: &str) -> Result<Ipv4Addr, Error> {
-    let folder = runtime_dir().join("addresses");
-    fs::create_dir_all(&folder).doing(|| format!("make {}", folder.display()))?;
-    let [a, b, c, _] = BRIDGE_ADDRESS.octets();
-    for last in FIRST..=LAST {
-        let address = Ipv4Addr::new(a, b, c, last);
-        let path = folder.join(address.to_string());
-        match fs::OpenOptions::new().write(true).create_new(true).open(&path) {
-            Ok(mut file) => {
-                io::Write::write_all(&mut file, who.as_bytes())
-                    .doing(|| format!("write {}", path.display()))?;
-                return Ok(address);
-            }
-            Err(e) if e.kind() == io::ErrorKind::AlreadyExists => {
-                if fs::read(&path).is_ok_and(|owner| owner == who.as_bytes()) {
-                    return Ok(address);
-                }
-            }
-            Err(e) => return Err(e).doing(|| format!("make {}", path.display())),
-        }
-    }
-    Err(Error::said(format!(
-        "every address from 10.0.3.{FIRST} to 10.0.3.{LAST} is taken; set lxc.net.0.ipv4.address"
-    )))
+fn open() -> Result<Netlink, Error> {
+    Netlink::open().doing(|| "netlink")
 }
 
-fn virtual_ones(spec: &Spec) -> impl Iterator<Item = (u32, &Net)> {
+/// Returns the index of a bridge. Only the default bridge is created if it is missing.
+fn bridge(netlink: &Netlink, name: &str) -> Result<u32, Error> {
+    match netlink.index(name) {
+        Ok(index) => return Ok(index),
+        Err(_) if name != BRIDGE => return Err(explain("container-no-bridge", name).into()),
+        Err(_) => {}
+    }
+    let settings = [Setting::HardwareAddress(BRIDGE_MAC), Setting::Up(true)];
+    // Another container may be creating it at the same moment.
+    let created = netlink.add_bridge(name, &settings).or_else(|e| netlink.index(name).or(Err(e)));
+    let index = created.map_err(|why| explain("container-link-failed", name).with("why", why))?;
+    netlink.add_address(index, default_gateway().into(), BRIDGE_PREFIX).doing(|| name)?;
+    // Without forwarding, containers would reach only their own server.
+    let _ = fs::write("/proc/sys/net/ipv4/ip_forward", "1");
+    Ok(index)
+}
+
+fn bridge_address(name: &str) -> Result<Option<(Ipv4Addr, u8)>, Error> {
+    let netlink = open()?;
+    let index = bridge(&netlink, name)?;
+    let own = netlink.addresses().doing(|| name)?.into_iter().find_map(|a| match a.address {
+        IpAddr::V4(address) if a.index == index => Some((address, a.prefix)),
+        _ => None,
+    });
+    Ok(own.or((name == BRIDGE).then_some((default_gateway(), BRIDGE_PREFIX))))
+}
+
+/// The directory of the leases. Each is a file that is named after an address and holds its owner.
+fn leases() -> PathBuf {
+    runtime_dir().join("addresses")
+}
+
+/// Returns the address that `owner` has in the gateway's network, or reserves a free one.
+fn lease(owner: &str, gateway: Ipv4Addr) -> Result<Ipv4Addr, Error> {
+    fs::create_dir_all(leases()).at(leases())?;
+    let [a, b, c, _] = gateway.octets();
+    let addresses = ASSIGNED.map(|last| Ipv4Addr::new(a, b, c, last)).filter(|a| *a != gateway);
+    let path = |address: &Ipv4Addr| leases().join(address.to_string());
+    let is_own = |address: &Ipv4Addr| fs::read(path(address)).is_ok_and(|o| o == owner.as_bytes());
+    if let Some(address) = addresses.clone().find(is_own) {
+        return Ok(address);
+    }
+    for address in addresses {
+        match fs::File::create_new(path(&address)) {
+            Err(e) if e.kind() == io::ErrorKind::AlreadyExists => {}
+            file => {
+                file.and_then(|mut file| file.write_all(owner.as_bytes())).at(path(&address))?;
+                return Ok(address);
+            }
+        }
+    }
+    Err(explain("container-no-address", gateway).into())
+}
+
+/// Frees the addresses of a container that no longer exists.
+pub(crate) fn release(place: &ContainerDir) {
+    for path in fs::read_dir(leases()).into_iter().flatten().flatten().map(|entry| entry.path()) {
+        let owner = fs::read_to_string(&path).unwrap_or_default();
+        if owner.rsplit_once('.').is_some_and(|(id, _)| id == place.id()) {
+            let _ = fs::remove_file(path);
+        }
+    }
+}
+
+fn veths(spec: &Spec) -> impl Iterator<Item = (u32, &Net)> {
     spec.net.iter().filter(|(_, net)| net.kind == "veth").map(|(number, net)| (*number, net))
 }
 
-/// What the inner end is called until it is renamed inside.
-fn arriving(number: u32) -> String {
-    format!("lxc-new{number}")
+fn inner_name(number: u32, net: &Net) -> String {
+    net.name.clone().unwrap_or_else(|| format!("eth{number}"))
 }
 
-/// Makes the outer part, before pid 1 begins: for each `veth` a pair, its inner end with the process `holder`.
+fn outer_name(number: u32, net: &Net, holder: i32) -> String {
+    net.pair.clone().unwrap_or_else(|| format!("veth{holder}.{number}"))
+}
+
+/// Returns the names of the host ends that [`outside`] creates.
+pub(super) fn links(spec: &Spec, holder: i32) -> Vec<String> {
+    veths(spec).map(|(number, net)| outer_name(number, net, holder)).collect()
+}
+
+/// Creates the veth pairs, with their inner ends in the network namespace of process `holder`.
 pub fn outside(spec: &Spec, holder: i32) -> Result<(), Error> {
-    if virtual_ones(spec).next().is_none() {
-        return Ok(());
-    }
-    talk(async |handle| {
-        for (number, net) in virtual_ones(spec) {
-            let outer = format!("veth{holder}.{number}");
-            let made = pair(&handle, number, net, &outer, holder).await;
-            made.map_err(|e| {
-                Error::said(format!("lxc.net.{number}: cannot make the pair {outer}: {e}"))
-            })?;
+    for (number, net) in veths(spec).filter(|_| !spec.shares_network()) {
+        let netlink = open()?;
+        let (outer, inner) = (outer_name(number, net, holder), inner_name(number, net));
+        let mut settings = vec![Setting::Up(true)];
+        let mut peer = vec![Setting::Name(&inner), Setting::NamespaceOf(holder)];
+        settings.extend(net.mtu.map(Setting::Mtu));
+        peer.extend(net.mtu.map(Setting::Mtu));
+        if let Some(text) = &net.hwaddr {
+            peer.push(Setting::HardwareAddress(hardware_address(text, holder as u64)?));
         }
-        Ok(())
-    })
-}
-
-async fn pair(
-    handle: &Handle,
-    number: u32,
-    net: &Net,
-    outer: &str,
-    holder: i32,
-) -> Result<(), String> {
-    let words = |e: rtnetlink::Error| e.to_string();
-    let arriving = arriving(number);
-    handle.link().add(LinkVeth::new(outer, &arriving).build()).execute().await.map_err(words)?;
-    let (out, into) = (index(handle, outer).await?, index(handle, &arriving).await?);
-    let mut outer = LinkUnspec::new_with_index(out).up();
-    if let Some(name) = &net.link {
-        outer = outer.controller(bridge(handle, name).await?);
+        if let Some(name) = &net.link {
+            settings.push(Setting::Bridge(bridge(&netlink, name)?));
+        }
+        let failed = |why| explain("container-link-failed", &outer).with("why", why);
+        netlink.add_veth(&outer, &settings, &peer).map_err(failed)?;
     }
-    handle.link().set(outer.build()).execute().await.map_err(words)?;
-    let moved = LinkUnspec::new_with_index(into).setns_by_pid(holder.unsigned_abs()).build();
-    handle.link().set(moved).execute().await.map_err(words)
+    Ok(())
 }
 
-/// The bridge's index; LXC's own is made if it is not there.
-async fn bridge(handle: &Handle, name: &str) -> Result<u32, String> {
-    if let Ok(there) = index(handle, name).await {
-        return Ok(there);
+/// Deletes the host ends that have a configured name. The kernel deletes every pair by itself, but
+/// possibly too late for an immediate restart to reuse the name.
+pub(super) fn remove_named_links(spec: &Spec) {
+    for name in veths(spec).filter_map(|(_, net)| net.pair.as_ref()) {
+        let _ = Netlink::open().and_then(|netlink| netlink.delete(netlink.index(name)?));
     }
-    if name != BRIDGE {
-        return Err(format!(
-            "there is no bridge {name} (ip link add {name} type bridge makes one)"
-        ));
-    }
-    let words = |e: rtnetlink::Error| e.to_string();
-    // LXC's own address for it; else it would change with each container that comes and goes, and the others lose the bridge for seconds.
-    let bridge = LinkBridge::new(name).address(vec![0x00, 0x16, 0x3e, 0, 0, 0]).build();
-    handle.link().add(bridge).execute().await.map_err(words)?;
-    let made = index(handle, name).await?;
-    handle
-        .address()
-        .add(made, IpAddr::V4(BRIDGE_ADDRESS), BRIDGE_BITS)
-        .execute()
-        .await
-        .map_err(words)?;
-    bring_up(handle, made).await?;
-    Ok(made)
 }
 
-async fn bring_up(handle: &Handle, index: u32) -> Result<(), String> {
-    let up = LinkUnspec::new_with_index(index).up().build();
-    handle.link().set(up).execute().await.map_err(|e| e.to_string())
-}
-
-async fn index(handle: &Handle, name: &str) -> Result<u32, String> {
-    let found: Option<LinkMessage> = handle
-        .link()
-        .get()
-        .match_name(name.to_string())
-        .execute()
-        .try_next()
-        .await
-        .map_err(|e| e.to_string())?;
-    found.map(|link| link.header.index).ok_or_else(|| format!("no interface {name}"))
-}
-
-/// Makes the inner part, as pid 1: loopback up, interfaces named, addressed and up.
+/// Brings up the loopback and configures the inner ends. PID 1 calls this in its namespace.
 pub fn inside(spec: &Spec) -> Result<(), Error> {
     if spec.shares_network() {
         return Ok(());
     }
-    talk(async |handle| {
-        let lo = async { bring_up(&handle, index(&handle, "lo").await?).await };
-        lo.await.map_err(|e| Error::said(format!("cannot bring lo up: {e}")))?;
-        for (number, net) in virtual_ones(spec) {
-            let done = furnish(&handle, number, net).await;
-            done.map_err(|e| Error::said(format!("lxc.net.{number}: {e}")))?;
+    let netlink = open()?;
+    netlink.index("lo").and_then(|lo| netlink.set(lo, &[Setting::Up(true)])).doing(|| "lo")?;
+    for (number, net) in veths(spec) {
+        let key = |key: &str, value: &str| format!("lxc.net.{number}.{key} = {value}");
+        let name = inner_name(number, net);
+        let index = netlink.index(&name).doing(|| key("name", &name))?;
+        netlink.set(index, &[Setting::Up(true)]).doing(|| key("flags", "up"))?;
+        for text in net.ipv4.iter().chain(&net.ipv6) {
+            let (address, prefix) = address(text)?;
+            let family = if address.is_ipv4() { "ipv4.address" } else { "ipv6.address" };
+            netlink.add_address(index, address, prefix).doing(|| key(family, text))?;
         }
-        Ok(())
-    })
-}
-
-async fn furnish(handle: &Handle, number: u32, net: &Net) -> Result<(), String> {
-    let words = |e: rtnetlink::Error| e.to_string();
-    let index = index(handle, &arriving(number)).await?;
-    let name = net.name.clone().unwrap_or_else(|| format!("eth{number}"));
-    let named = LinkUnspec::new_with_index(index).name(name).build();
-    handle.link().set(named).execute().await.map_err(words)?;
-    for text in &net.ipv4 {
-        let (address, bits) = address(text)?;
-        handle.address().add(index, address, bits).execute().await.map_err(words)?;
-    }
-    bring_up(handle, index).await?;
-    match net.gateway.as_deref().map(|g| if g == "auto" { Ok(BRIDGE_ADDRESS) } else { g.parse() }) {
-        None => Ok(()),
-        Some(Err(_)) => Err(format!(
-            "ipv4.gateway: `{}` is not an address",
-            net.gateway.as_deref().unwrap_or("")
-        )),
-        Some(Ok(gateway)) => {
-            let route = RouteMessageBuilder::<Ipv4Addr>::new().gateway(gateway).build();
-            handle.route().add(route).execute().await.map_err(words)
+        if let Some(text) = &net.gateway {
+            let gateway = address(text)?.0;
+            // The gateway may be outside the interface's own network, so it gets a route first.
+            let routed = netlink.add_default_route(gateway).or_else(|_| {
+                netlink.add_route((gateway, 32), None, Some(index))?;
+                netlink.add_default_route(gateway)
+            });
+            routed.doing(|| key("ipv4.gateway", text))?;
         }
     }
+    Ok(())
 }
 
-/// `10.0.3.5/24`; without bits the address alone.
-fn address(text: &str) -> Result<(IpAddr, u8), String> {
-    let wrong = || format!("`{text}` is not an address like 10.0.3.5/24");
-    let (address, bits) = text.split_once('/').map_or((text, None), |(a, b)| (a, Some(b)));
-    let address: IpAddr = address.parse().map_err(|_| wrong())?;
-    let most = if address.is_ipv4() { 32 } else { 128 };
-    let bits = bits.map_or(Ok(most), |b| b.parse().map_err(|_| wrong()))?;
-    if bits <= most { Ok((address, bits)) } else { Err(wrong()) }
-}
-
-/// Runs a conversation with the kernel on a runtime that lives no longer than it.
-fn talk<T>(conversation: impl AsyncFnOnce(Handle) -> Result<T, Error>) -> Result<T, Error> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_io()
-        .build()
-        .doing(|| "begin to talk netlink")?;
-    runtime.block_on(async {
-        let (connection, handle, _) = new_connection().doing(|| "open a netlink socket")?;
-        let talking = tokio::spawn(connection);
-        let result = conversation(handle).await;
-        talking.abort();
-        result
-    })
+/// Parses an address such as `10.0.3.5/24`. Without a prefix length it is a single host.
+fn address(text: &str) -> Result<(IpAddr, u8), Message> {
+    let invalid = || explain("container-not-address", text);
+    let (address, prefix) = text.split_once('/').map_or((text, None), |(a, b)| (a, Some(b)));
+    let address: IpAddr = address.parse().map_err(|_| invalid())?;
+    let longest = if address.is_ipv4() { 32 } else { 128 };
+    let prefix = prefix.map_or(Ok(longest), |bits| bits.parse().map_err(|_| invalid()))?;
+    if prefix <= longest { Ok((address, prefix)) } else { Err(invalid()) }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Addresses of both kinds, and nonsense refused with an example.
     #[test]
-    fn addresses() {
+    fn addresses_of_both_families_are_parsed() {
         assert_eq!(address("10.0.3.5/24"), Ok((IpAddr::V4(Ipv4Addr::new(10, 0, 3, 5)), 24)));
         assert_eq!(address("fd00::5").unwrap().1, 128);
-        assert!(
-            address("10.0.3.5/33").is_err() && address("ten").unwrap_err().contains("10.0.3.5/24")
-        );
+        assert!(address("10.0.3.5/33").is_err());
+        assert!(address("ten").unwrap_err().to_string().contains("10.0.3.5/24"));
     }
 }

@@ -1,27 +1,32 @@
-//! Root filesystems made, copied and removed.
+//! Creating, copying and removing root file systems.
 //!
-//! Bytes come by copy (a reflink where the filesystem can), never by a link into the host. `ldd` tells what a program needs.
+//! Files are copied (as reflinks where the file system supports them) and never linked to the host.
+//! `ldd` lists the libraries that a program needs.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::io;
+use std::io::{self, Read, Write};
+use std::os::fd::AsFd;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat2};
+use nix::sys::stat::Mode;
+
 use super::super::image::{EXTRA, Host, Item, Recipe, TOOLS};
-use super::store::{ContainerDir, own_program};
-use super::{Doing, Error};
+use super::super::wording::explain;
+use super::host_programs::{find, libraries};
+use super::store::{self, ContainerDir, own_program};
+use super::{Doing, Error, helper_mounts, network};
 use crate::sandbox::shims;
+use crate::sys::{Of, get_xattr, list_xattrs, set_xattr};
 
-/// Where programs are looked for.
-const PROGRAM_DIRS: &[&str] = &["/usr/bin", "/bin", "/usr/sbin", "/sbin", "/usr/local/bin"];
+/// A device number and an inode number.
+type Inode = (u64, u64);
 
-/// Finds out what this machine has for an image.
+/// Finds the host's programs that an image can use.
 pub fn host() -> Host {
-    let find = |name: &str| {
-        PROGRAM_DIRS.iter().map(|d| format!("{d}/{name}")).find(|p| Path::new(p).is_file())
-    };
     let busybox = find("busybox").and_then(static_busybox);
     let names = if busybox.is_some() { EXTRA } else { TOOLS };
     let hosts = fs::read_to_string("/etc/hosts").unwrap_or_default();
@@ -35,7 +40,7 @@ pub fn host() -> Host {
 }
 
 fn static_busybox(path: String) -> Option<(String, Vec<String>)> {
-    if !libraries(&path).ok()?.is_empty() {
+    if !libraries(&[&path]).ok()?.is_empty() {
         return None;
     }
     let listed =
@@ -44,11 +49,11 @@ fn static_busybox(path: String) -> Option<(String, Vec<String>)> {
     Some((path, applets))
 }
 
-/// Makes what the recipe says below `root`; gives the number of bytes.
+/// Creates the recipe's items below `root`. Returns their total size in bytes.
 pub fn make(recipe: &Recipe, root: &Path) -> Result<u64, Error> {
-    fs::create_dir_all(root).doing(|| format!("make {}", root.display()))?;
+    fs::create_dir_all(root).doing(|| root.display().to_string())?;
     for item in &recipe.items {
-        make_item(root, item).doing(|| format!("make {item:?} in {}", root.display()))?;
+        make_item(root, item).doing(|| inside(root, item.path()).display().to_string())?;
     }
     Ok(size(root))
 }
@@ -67,10 +72,10 @@ fn make_item(root: &Path, item: &Item) -> io::Result<()> {
         },
         Item::Copy(from, to) => copy_file(Path::new(from), &inside(root, to)),
         Item::Program(path) => {
-            carry(root, path)?;
-            carry_libraries(root, path)
+            import(root, path)?;
+            import_libraries(root, path)
         }
-        Item::Needs(path) => carry_libraries(root, path),
+        Item::Needs(path) => import_libraries(root, path),
     }
 }
 
@@ -86,25 +91,18 @@ fn make_dir(path: &Path, mode: u32) -> io::Result<()> {
     }
 }
 
-/// Copies a file of the host, under its own path.
-fn carry(root: &Path, path: &str) -> io::Result<()> {
+/// Copies a host file to the same path in the image.
+fn import(root: &Path, path: &str) -> io::Result<()> {
     let target = inside(root, path);
     target.parent().map_or(Ok(()), fs::create_dir_all)?;
     copy_file(Path::new(path), &target)
 }
 
-fn carry_libraries(root: &Path, program: &str) -> io::Result<()> {
-    libraries(program)?.iter().try_for_each(|library| carry(root, library))
+fn import_libraries(root: &Path, program: &str) -> io::Result<()> {
+    libraries(&[program])?.iter().try_for_each(|library| import(root, library))
 }
 
-/// The libraries and the loader that a program needs; a static program and a script need none.
-fn libraries(program: &str) -> io::Result<Vec<String>> {
-    let said = Command::new("ldd").arg(program).output()?;
-    let words = String::from_utf8_lossy(&said.stdout);
-    Ok(words.split_whitespace().filter(|word| word.starts_with('/')).map(String::from).collect())
-}
-
-/// Copies a file's bytes and permission bits, if it is not there yet.
+/// Copies a file's contents and permissions, unless the target exists.
 fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
     if to.exists() {
         return Ok(());
@@ -117,15 +115,22 @@ fn copy_bytes(from: &Path, to: &Path) -> io::Result<()> {
     io::copy(&mut fs::File::open(from)?, &mut fs::File::create(to)?).map(drop)
 }
 
-/// Sets permission bits; those that change ids only where the world allows them (see `sandbox::seccomp`).
+/// Sets permission bits. The setuid and setgid bits are dropped if the world refuses them (see
+/// `sandbox::seccomp`).
 fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     let set = |mode| fs::set_permissions(path, fs::Permissions::from_mode(mode));
     set(mode & 0o7777)
         .or_else(|refused| if mode & 0o6000 == 0 { Err(refused) } else { set(mode & 0o1777) })
 }
 
-/// Copies a whole tree: files, links, directories, permissions, owners where we may.
+/// Copies a tree with its permissions, modification times, hard links and `user.*` attributes, and
+/// with its owners as far as the world has their ids.
 pub fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
+    copy_entry(from, to, &mut BTreeMap::new())
+}
+
+/// `copied` maps each inode with several names to its first copy.
+fn copy_entry(from: &Path, to: &Path, copied: &mut BTreeMap<Inode, PathBuf>) -> io::Result<()> {
     let meta = fs::symlink_metadata(from)?;
     let kind = meta.file_type();
     if kind.is_symlink() {
@@ -134,26 +139,74 @@ pub fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
         fs::create_dir_all(to)?;
         for entry in fs::read_dir(from)? {
             let entry = entry?;
-            copy_tree(&entry.path(), &to.join(entry.file_name()))?;
+            copy_entry(&entry.path(), &to.join(entry.file_name()), copied)?;
         }
     } else if kind.is_file() {
+        if meta.nlink() > 1 {
+            let first = copied.entry((meta.dev(), meta.ino())).or_insert_with(|| to.into());
+            if first != to {
+                return fs::hard_link(first, to);
+            }
+        }
         copy_bytes(from, to)?;
     } else {
-        let mode = nix::sys::stat::Mode::from_bits_truncate(meta.mode());
-        let kind = nix::sys::stat::SFlag::from_bits_truncate(meta.mode());
-        let _ = nix::sys::stat::mknod(to, kind, mode, meta.rdev()); // an ordinary user may make fifos and sockets alone
+        let mode = Mode::from_bits_truncate(meta.mode());
+        let kind = nix::sys::stat::SFlag::from_bits_truncate(meta.mode() & libc::S_IFMT);
+        // A user namespace can create FIFOs, sockets and overlayfs whiteouts, but no devices.
+        let _ = nix::sys::stat::mknod(to, kind, mode, meta.rdev());
         return Ok(());
     }
     let _ = std::os::unix::fs::lchown(to, Some(meta.uid()), Some(meta.gid()));
     if !kind.is_symlink() {
+        let (original, copy) = (fs::File::open(from)?, fs::File::open(to)?);
+        copy_attributes(&original, &copy);
+        copy.set_modified(meta.modified()?)?;
         set_mode(to, meta.mode())?;
     }
     Ok(())
 }
 
-/// How many bytes the files below a directory have; a file with several names counts once.
+/// Copies the extended attributes that the target accepts. Overlayfs marks opaque directories
+/// with one.
+fn copy_attributes(from: &fs::File, to: &fs::File) {
+    let (from, to) = (Of::File(from.as_fd()), Of::File(to.as_fd()));
+    for key in list_xattrs(from).unwrap_or_default() {
+        if let Ok(value) = get_xattr(from, &key[..]) {
+            let _ = set_xattr(to, &key[..], &value, 0);
+        }
+    }
+}
+
+/// Changes the host name in `/etc/hostname` and `/etc/hosts` of a copied root file system.
+///
+/// `layers` are the root's directories, with the writable one first. Paths are resolved inside
+/// them, so a symbolic link in an image cannot redirect the write.
+pub(crate) fn rename_host(layers: &[&str], old: &str, new: &str) {
+    let open = |root: &str, path: &str, flags: OFlag| {
+        let mode = if flags.contains(OFlag::O_CREAT) { 0o644 } else { 0 };
+        let how = OpenHow::new().flags(flags | OFlag::O_CLOEXEC | OFlag::O_NONBLOCK);
+        let how = how.mode(Mode::from_bits_truncate(mode)).resolve(ResolveFlag::RESOLVE_IN_ROOT);
+        openat2(fs::File::open(root).ok()?, path, how).ok().map(fs::File::from)
+    };
+    let read = |root: &&str, path| {
+        io::read_to_string(open(root, path, OFlag::O_RDONLY)?.take(1 << 20)).ok()
+    };
+    let renamed =
+        |word: &str| if word.trim_end() == old { word.replace(old, new) } else { word.into() };
+    for path in ["etc/hostname", "etc/hosts"] {
+        let Some(text) = layers.iter().find_map(|root| read(root, path)) else { continue };
+        let changed: String = text.split_inclusive(char::is_whitespace).map(renamed).collect();
+        if changed != text && text.len() < 1 << 20 {
+            let _ = make_dir(&Path::new(layers[0]).join("etc"), 0o755);
+            let file = open(layers[0], path, OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_TRUNC);
+            let _ = file.map(|mut file| file.write_all(changed.as_bytes()));
+        }
+    }
+}
+
+/// Returns the total size of the files below a directory. Hard links count once.
 pub fn size(root: &Path) -> u64 {
-    fn walk(path: &Path, seen: &mut BTreeSet<(u64, u64)>) -> u64 {
+    fn walk(path: &Path, seen: &mut BTreeSet<Inode>) -> u64 {
         let Ok(meta) = fs::symlink_metadata(path) else { return 0 };
         if meta.is_dir() {
             return fs::read_dir(path)
@@ -168,14 +221,39 @@ pub fn size(root: &Path) -> u64 {
     walk(root, &mut BTreeSet::new())
 }
 
-/// Removes a container: its root filesystem and its directory. What is mounted below it stays mounted and is an error.
+/// Removes a container's directory, including its root file system.
+///
+/// Fails if the user has mounted something below it, or if another container uses it as a layer.
 pub fn destroy(place: &ContainerDir) -> Result<(), Error> {
-    let dir = place.dir();
-    let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-    let below =
-        mounts.lines().filter_map(|l| l.split(' ').nth(4)).find(|p| Path::new(p).starts_with(&dir));
-    if let Some(point) = below {
-        return Err(Error::said(format!("{point} is mounted: unmount it first (umount {point})")));
+    ensure_movable(place)?;
+    fs::remove_dir_all(place.dir()).doing(|| place.dir().display().to_string())?;
+    network::release(place);
+    Ok(())
+}
+
+/// Checks that nothing depends on the container's directory staying where it is.
+pub(crate) fn ensure_movable(place: &ContainerDir) -> Result<(), Error> {
+    ensure_no_clones(place)?;
+    helper_mounts::release(place, place.spec().ok().as_ref());
+    match helper_mounts::below(&place.dir()).first() {
+        Some(point) => Err(explain("container-still-mounted", point.display()).into()),
+        None => Ok(()),
     }
-    fs::remove_dir_all(&dir).doing(|| format!("remove {}", dir.display()))
+}
+
+/// Checks that no other container has one of this container's directories as a lower layer.
+pub(crate) fn ensure_no_clones(place: &ContainerDir) -> Result<(), Error> {
+    let is_clone = |other: &ContainerDir| {
+        let lower = other.spec().ok().and_then(|spec| spec.layers).map(|layers| layers.lower);
+        other != place
+            && lower.iter().flatten().any(|path| Path::new(path).starts_with(place.dir()))
+    };
+    let lxcpaths = BTreeSet::from([place.lxcpath.as_path(), Path::new(store::LXC_PATH)]);
+    let all = lxcpaths.into_iter().flat_map(|lxcpath| store::all(lxcpath).unwrap_or_default());
+    let clones: Vec<String> = all.filter(is_clone).map(|clone| clone.name).collect();
+    if clones.is_empty() {
+        Ok(())
+    } else {
+        Err(explain("container-has-clones", clones.join(", ")).into())
+    }
 }

@@ -1,43 +1,65 @@
-//! `/var/lib/lxc`: one directory a container, with its `config` and its `rootfs`.
+//! `/var/lib/lxc`: one directory for each container, with its `config` and its `rootfs`.
 
 use std::fs;
 use std::io;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use include_dir::{Dir, include_dir};
+use xxhash_rust::xxh64::xxh64;
 
-use super::super::config;
+use super::super::config::{self, Entry};
+use super::super::image::DEFAULT_CONFIG;
 use super::super::rootfs_mounts::{DEVICES, Facts};
 use super::super::spec::Spec;
-use super::{Doing, Error};
+use super::super::wording::explain;
+use super::{Doing, Error, sys};
+use crate::files::{self, FileError};
+use crate::sandbox::netlink::Netlink;
 
-/// Configuration files that come with LXC's packages; taken from here where the machine does not have them.
+/// The shared config files that LXC's packages install. These copies are used even if the host has
+/// LXC, so that a world is the same on every host.
 static SHARED: Dir = include_dir!("$CARGO_MANIFEST_DIR/assets/rootfs/config");
 
-/// Where LXC's own shared configuration lies.
+/// The directory of LXC's shared config files.
 pub const SHARED_PATH: &str = "/usr/share/lxc/config";
+/// The directory of all containers, unless `-P` names another.
 pub const LXC_PATH: &str = "/var/lib/lxc";
+/// The file whose entries every new container starts with.
+pub(crate) const DEFAULT_CONFIG_PATH: &str = "/etc/lxc/default.conf";
+/// The size limit of a config or fstab file.
+const LARGEST_CONFIG: u64 = 1 << 20;
+/// The most files that one config may include. It stops files that include each other repeatedly.
+const MOST_INCLUDES: usize = 1000;
 
-/// One container's place on disk.
+/// A container's directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContainerDir {
     pub name: String,
+    /// The parent directory.
+    pub lxcpath: PathBuf,
 }
 
 impl ContainerDir {
+    /// Returns the container with this name in [`LXC_PATH`].
     pub fn new(name: &str) -> Self {
-        Self { name: name.into() }
+        Self::within(Path::new(LXC_PATH), name)
+    }
+
+    pub(crate) fn within(lxcpath: &Path, name: &str) -> Self {
+        Self { name: name.into(), lxcpath: lxcpath.into() }
     }
 
     pub fn dir(&self) -> PathBuf {
-        Path::new(LXC_PATH).join(&self.name)
+        self.lxcpath.join(&self.name)
     }
 
     pub fn config_path(&self) -> PathBuf {
         self.dir().join("config")
     }
 
-    /// The path of its root filesystem, unless its `config` says otherwise.
+    /// Returns the default path of the root file system. The config may name another.
     pub fn rootfs(&self) -> String {
         self.dir().join("rootfs").display().to_string()
     }
@@ -46,91 +68,152 @@ impl ContainerDir {
         self.config_path().is_file()
     }
 
+    /// Reads and interprets the config.
     pub fn spec(&self) -> Result<Spec, Error> {
-        let path = self.config_path();
-        let text = fs::read_to_string(&path).doing(|| format!("read {}", path.display()))?;
-        Ok(Spec::read(&self.name, &config::read(&path.to_string_lossy(), &text, &mut include)?)?)
+        Ok(Spec::read(&self.name, &entries(&self.config_path())?)?)
     }
 
-    /// The path of the monitor's socket, in the directory for things of the moment.
+    /// Returns a file name that distinguishes containers of the same name in different directories
+    /// or on different servers.
+    pub(crate) fn id(&self) -> String {
+        let server = server_number();
+        if self.lxcpath == Path::new(LXC_PATH) && server == 1 {
+            return self.name.clone();
+        }
+        let hash = xxh64(self.lxcpath.as_os_str().as_encoded_bytes(), server.into()) as u32;
+        format!("{}-{hash:08x}", self.name)
+    }
+
+    /// Returns the path of the monitor's socket.
     pub fn socket(&self) -> PathBuf {
-        runtime_dir().join(format!("lxc/{}.sock", self.name))
+        runtime_dir().join(format!("lxc/{}.sock", self.id()))
+    }
+
+    /// Replaces the config, so that a crash leaves either the old text or the new one.
+    pub(crate) fn write_config(&self, text: &str) -> Result<(), Error> {
+        use std::os::unix::fs::PermissionsExt;
+        let path = self.config_path();
+        files::write_atomically(&path, text.as_bytes()).at(&path)?;
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o644)).at(&path)
     }
 }
 
-/// `$TERRARIUM_RUN`, else `/run/terrarium`.
+/// Returns N on serverN, whose address is 10.77.1.N, and 1 anywhere else.
+pub(super) fn server_number() -> u8 {
+    static NUMBER: LazyLock<u8> = LazyLock::new(|| {
+        let addresses = Netlink::open().and_then(|netlink| netlink.addresses()).unwrap_or_default();
+        let numbers = addresses.into_iter().filter_map(|own| match own.address {
+            IpAddr::V4(address) if address.octets()[..3] == [10, 77, 1] => {
+                Some(address.octets()[3])
+            }
+            _ => None,
+        });
+        numbers.min().unwrap_or(1)
+    });
+    *NUMBER
+}
+
+/// Returns `$TERRARIUM_RUN`, or else `/run/terrarium`.
 pub fn runtime_dir() -> PathBuf {
     std::env::var_os("TERRARIUM_RUN").map_or_else(|| "/run/terrarium".into(), PathBuf::from)
 }
 
-/// Names of the defined containers, sorted.
+/// Returns the names of the containers in [`LXC_PATH`], sorted.
 pub fn names() -> io::Result<Vec<String>> {
-    let entries = match fs::read_dir(LXC_PATH) {
+    Ok(all(Path::new(LXC_PATH))?.into_iter().map(|place| place.name).collect())
+}
+
+/// Returns the containers in a directory, sorted by name.
+pub(crate) fn all(lxcpath: &Path) -> io::Result<Vec<ContainerDir>> {
+    let entries = match fs::read_dir(lxcpath) {
         Err(e) if e.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
         entries => entries?,
     };
-    let names = entries.filter_map(|e| e.ok()?.file_name().into_string().ok());
-    let mut names: Vec<String> = names.filter(|n| ContainerDir::new(n).is_defined()).collect();
+    let mut names: Vec<_> =
+        entries.filter_map(|e| e.ok()?.file_name().into_string().ok()).collect();
     names.sort();
-    Ok(names)
+    let places = names.iter().map(|name| ContainerDir::within(lxcpath, name));
+    Ok(places.filter(ContainerDir::is_defined).collect())
 }
 
-/// Finds what `lxc.include` names: a file, the `*.conf` of a directory, or one of LXC's shared files, from our own even
-/// where the machine has LXC's: a world is the same on every machine.
-fn include(path: &str) -> Result<Vec<(String, String)>, String> {
-    if let Some(text) = shared(path) {
-        return Ok(vec![(path.into(), text)]);
-    }
-    let read = |p: &Path| fs::read_to_string(p).map(|text| (p.display().to_string(), text));
-    let there = Path::new(path);
-    if there.is_dir() {
-        let mut files: Vec<_> =
-            fs::read_dir(there).map_err(|e| e.to_string())?.flatten().map(|e| e.path()).collect();
-        files.retain(|f| f.extension().is_some_and(|e| e == "conf"));
-        files.sort();
-        return files
-            .iter()
-            .map(|f| read(f).map_err(|e| format!("{}: {e}", f.display())))
-            .collect();
-    }
-    read(there).map(|file| vec![file]).map_err(|e| e.to_string())
+/// Reads a config or fstab file in whatever encoding its editor saved it.
+pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
+    Ok(files::text::read(path, LARGEST_CONFIG)?.text)
 }
 
-/// One of LXC's shared files from our own: `…/debian.common.conf`. Those of a distribution that has none of its own are
-/// the common ones.
+/// Returns a notice if the encoding of a config file has to be guessed.
+pub(crate) fn encoding_notice(path: &Path) -> Option<String> {
+    Some(files::text::read(path, LARGEST_CONFIG).ok()?.notice(path)?.to_string())
+}
+
+/// Parses a config file and the files that it includes.
+pub(crate) fn entries(path: &Path) -> Result<Vec<Entry>, Error> {
+    let mut count = 0;
+    let mut include = |name: &str| {
+        let files = included(name).map_err(|error| error.to_string())?;
+        count += files.len();
+        if count > MOST_INCLUDES {
+            return Err(explain("container-include-cycle", name).to_string());
+        }
+        Ok(files)
+    };
+    Ok(config::read(&path.to_string_lossy(), &read_text(path)?, &mut include)?)
+}
+
+/// Resolves `lxc.include`: a shared file, an ordinary file, or the `*.conf` files of a directory.
+fn included(name: &str) -> Result<Vec<(String, String)>, Error> {
+    if let Some(text) = shared(name) {
+        return Ok(vec![(name.into(), text)]);
+    }
+    let mut paths = vec![PathBuf::from(name)];
+    if Path::new(name).is_dir() {
+        paths = fs::read_dir(name).at(name)?.flatten().map(|entry| entry.path()).collect();
+        paths.retain(|path| path.extension().is_some_and(|extension| extension == "conf"));
+        paths.sort();
+    }
+    paths.iter().map(|path| Ok((path.display().to_string(), read_text(path)?))).collect()
+}
+
+/// Returns the text of a shared config file. A distribution's file, such as `debian.common.conf`,
+/// is the same as the general one.
 fn shared(path: &str) -> Option<String> {
     let name = Path::new(path).strip_prefix(SHARED_PATH).ok()?.to_str()?;
     if name == "common.conf.d" || name == "common.conf.d/" {
         return Some(String::new());
     }
-    let common = name.strip_suffix(".common.conf").map(|_| "common.conf");
-    let file = SHARED.get_file(name).or_else(|| SHARED.get_file(common?))?;
+    let file = SHARED.get_file(name).or_else(|| SHARED.get_file(name.split_once('.')?.1))?;
     file.contents_utf8().map(str::to_string)
 }
 
-/// Finds out what the machine offers for a plan.
+/// Returns the entries for a new container, after creating the stock `default.conf` if it is
+/// missing. AppArmor keys are dropped, because every start would report them as unsupported.
+pub(crate) fn default_config() -> Result<String, Error> {
+    let path = Path::new(DEFAULT_CONFIG_PATH);
+    let text = match read_text(path) {
+        Err(error) if error.is_not_found() => {
+            // The file is only for the user to read and edit, so a read-only /etc is no obstacle.
+            let _ = path.parent().map(fs::create_dir_all);
+            let _ = fs::write(path, DEFAULT_CONFIG);
+            DEFAULT_CONFIG.into()
+        }
+        text => text?,
+    };
+    let is_kept = |line: &&str| !line.trim().is_empty() && !line.trim().starts_with("lxc.apparmor");
+    Ok(text.lines().filter(is_kept).map(|line| format!("{line}\n")).collect())
+}
+
+/// Collects the properties of the world that a mount plan depends on.
 pub fn facts(spec: &Spec) -> Facts {
-    let devices = DEVICES
-        .iter()
-        .filter(|d| Path::new("/dev").join(d).exists())
-        .map(|d| (*d).to_string())
-        .collect();
-    let own_program = own_program().map(|p| p.display().to_string());
-    Facts { devices, tty_group: has_tty_group(), own_network: !spec.shares_network(), own_program }
+    let devices = DEVICES.iter().filter(|name| Path::new("/dev").join(name).exists());
+    Facts {
+        devices: devices.map(ToString::to_string).collect(),
+        tty_group: sys::is_mapped("gid_map", 5),
+        own_network: !spec.shares_network(),
+        own_program: own_program().map(|path| path.display().to_string()),
+    }
 }
 
-/// Whether group 5 (`tty`) exists in our user namespace.
-fn has_tty_group() -> bool {
-    let map = fs::read_to_string("/proc/self/gid_map").unwrap_or_default();
-    map.lines().any(|line| {
-        let mut fields = line.split_whitespace().filter_map(|field| field.parse::<u32>().ok());
-        fields
-            .next()
-            .is_some_and(|first| first <= 5 && fields.nth(1).is_some_and(|count| 5 - first < count))
-    })
-}
-
-/// Our own program, where it can be bound from.
+/// Returns the path of this program, if its file still exists.
 pub fn own_program() -> Option<PathBuf> {
     std::env::current_exe().ok().filter(|p| p.is_file())
 }

@@ -1,12 +1,21 @@
-//! The terminal of an attached command, and how it is passed through to the person's own.
+//! Relays between the user's terminal and a terminal in a container.
 
-use std::io::{self, Write};
+use std::fs::File;
+use std::io::{self, IsTerminal, Write};
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd};
 
 use crossterm::terminal::{disable_raw_mode, enable_raw_mode};
+use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::sys::signal::{SigSet, Signal};
+use nix::sys::signalfd::{SfdFlags, SignalFd};
 
-/// Copies the window's size from one terminal to another; does nothing when the first is none.
+/// After the end of the input, the relay waits this many milliseconds for more output.
+const LINGER_MS: u16 = 300;
+/// Ctrl-D, which a terminal turns into the end of the input.
+const END_OF_INPUT: u8 = 4;
+
+/// Copies the window size from one terminal to another. Does nothing if `from` is not a terminal.
 pub fn copy_size(from: BorrowedFd, to: BorrowedFd) {
     let mut size = libc::winsize { ws_row: 0, ws_col: 0, ws_xpixel: 0, ws_ypixel: 0 };
     // SAFETY: the structure outlives both calls.
@@ -17,93 +26,135 @@ pub fn copy_size(from: BorrowedFd, to: BorrowedFd) {
     }
 }
 
-/// Passes our terminal and the one behind `master` through to each other, until `done` can be read or hangs up, the
-/// other side hangs up. What was still to be shown is shown.
+/// Relays between the standard streams and `master`, until `done` becomes readable or either side
+/// hangs up. Pending output is shown before it returns.
 pub fn pass_through(master: &OwnedFd, done: BorrowedFd) -> io::Result<()> {
-    enable_raw_mode()?;
-    let passed = pass(master, done);
-    disable_raw_mode()?;
-    passed
+    Relay::default().run(master, done)
 }
 
-fn pass(master: &OwnedFd, done: BorrowedFd) -> io::Result<()> {
-    let stdin = io::stdin();
-    let (resized, mut keys) = (resize_notices()?, std::fs::File::from(master.try_clone()?));
-    copy_size(stdin.as_fd(), master.as_fd());
-    let mut finishing = false;
-    loop {
-        let ready = wait(master, stdin.as_fd(), done, resized.as_fd(), finishing)?;
-        if ready.resized {
-            let _ = resized.read_signal();
-            copy_size(stdin.as_fd(), master.as_fd());
+/// The options of a relay.
+#[derive(Default)]
+pub(crate) struct Relay {
+    /// The control character that, followed by `q`, ends the relay. Typing it twice sends it once.
+    pub escape: Option<u8>,
+    /// A file that receives a copy of the output.
+    pub log: Option<File>,
+    /// Whether the end of the input is passed on as Ctrl-D instead of ending the relay.
+    pub outlasts_input: bool,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Phase {
+    Relaying,
+    InputEnded,
+    /// `done` is readable, and only pending output remains.
+    Finishing,
+}
+
+impl Relay {
+    /// Does the same as [`pass_through`], with these options.
+    pub fn run(mut self, master: &OwnedFd, done: BorrowedFd) -> io::Result<()> {
+        if !io::stdin().is_terminal() {
+            return self.relay(master, done);
         }
-        if ready.keys {
-            let mut typed = [0; 4096];
-            match nix::unistd::read(stdin.as_fd(), &mut typed) {
-                Ok(0) | Err(_) => break, // the person's terminal is gone
-                Ok(n) => keys.write_all(&typed[..n])?,
+        enable_raw_mode()?;
+        let result = self.relay(master, done);
+        disable_raw_mode()?;
+        result
+    }
+
+    fn relay(&mut self, master: &OwnedFd, done: BorrowedFd) -> io::Result<()> {
+        let stdin = io::stdin();
+        let (resizes, mut keys) = (resize_notices()?, File::from(master.try_clone()?));
+        copy_size(stdin.as_fd(), master.as_fd());
+        let (mut phase, mut is_escaped) = (Phase::Relaying, false);
+        loop {
+            let fds = [master.as_fd(), resizes.as_fd(), done, stdin.as_fd()];
+            let [has_output, is_resized, is_done, has_input] = match phase {
+                Phase::Relaying => wait(&fds, PollTimeout::NONE),
+                Phase::InputEnded if self.outlasts_input => wait(&fds[..3], PollTimeout::NONE),
+                Phase::InputEnded => wait(&fds[..3], LINGER_MS.into()),
+                Phase::Finishing => wait(&fds[..1], PollTimeout::ZERO),
+            }?;
+            if is_resized {
+                let _ = resizes.read_signal();
+                copy_size(stdin.as_fd(), master.as_fd());
+            }
+            let timed_out = !(has_output || is_resized || is_done || has_input);
+            if timed_out || has_output && !self.show(master)? {
+                return Ok(());
+            }
+            // Input waits while there is output, so that its echo cannot fill the terminal.
+            if has_input && !has_output || has_input && stdin.is_terminal() {
+                let mut buffer = [0; 1024];
+                let length = nix::unistd::read(stdin.as_fd(), &mut buffer).unwrap_or(0);
+                let Some(typed) = self.filter(&buffer[..length], &mut is_escaped) else {
+                    return Ok(());
+                };
+                keys.write_all(&typed)?;
+                if length == 0 {
+                    phase = Phase::InputEnded;
+                    keys.write_all(if self.outlasts_input { &[END_OF_INPUT] } else { &[] })?;
+                }
+            }
+            if is_done {
+                phase = Phase::Finishing;
             }
         }
-        if ready.output && !show(master)? || finishing && !ready.output {
-            break;
-        }
-        finishing |= ready.done;
     }
-    Ok(())
-}
 
-struct Ready {
-    output: bool,
-    keys: bool,
-    done: bool,
-    resized: bool,
-}
-
-fn wait(
-    master: &OwnedFd,
-    stdin: BorrowedFd,
-    done: BorrowedFd,
-    resized: BorrowedFd,
-    finishing: bool,
-) -> io::Result<Ready> {
-    let on = |fd| PollFd::new(fd, PollFlags::POLLIN);
-    let mut fds = vec![on(master.as_fd()), on(resized)];
-    if !finishing {
-        fds.extend([on(done), on(stdin)]);
-    }
-    let timeout = if finishing { PollTimeout::ZERO } else { PollTimeout::NONE };
-    loop {
-        match poll(&mut fds, timeout) {
-            Err(nix::errno::Errno::EINTR) => {}
-            done => {
-                done?;
-                break;
+    /// Removes escape sequences from typed bytes. Returns `None` if the user asks to leave.
+    fn filter(&self, typed: &[u8], is_escaped: &mut bool) -> Option<Vec<u8>> {
+        let mut passed = Vec::with_capacity(typed.len());
+        for &byte in typed {
+            match (std::mem::take(is_escaped), Some(byte) == self.escape) {
+                (true, _) if byte == b'q' => return None,
+                (false, true) => *is_escaped = true,
+                _ => passed.push(byte),
             }
         }
+        Some(passed)
     }
-    let any = |at: usize| fds.get(at).and_then(PollFd::any).unwrap_or(false);
-    Ok(Ready { output: any(0), resized: any(1), done: any(2), keys: any(3) })
+
+    /// Shows the container's output. Returns false if its terminal has hung up.
+    fn show(&mut self, master: &OwnedFd) -> io::Result<bool> {
+        let mut buffer = [0; 16384];
+        let length = nix::unistd::read(master, &mut buffer).unwrap_or(0);
+        let mut stdout = io::stdout().lock();
+        stdout.write_all(&buffer[..length])?;
+        stdout.flush()?;
+        if let Some(log) = &mut self.log {
+            log.write_all(&buffer[..length])?;
+        }
+        Ok(length > 0)
+    }
 }
 
-/// Shows what the other side wrote; `false` when it hung up.
-fn show(master: &OwnedFd) -> io::Result<bool> {
-    let mut bytes = [0; 16384];
-    match nix::unistd::read(master, &mut bytes) {
-        Ok(0) | Err(_) => Ok(false),
-        Ok(n) => {
-            let mut out = io::stdout().lock();
-            out.write_all(&bytes[..n])?;
-            out.flush()?;
-            Ok(true)
+/// Polls up to four descriptors. Returns for each whether it is ready.
+fn wait(fds: &[BorrowedFd], timeout: PollTimeout) -> io::Result<[bool; 4]> {
+    let mut fds: Vec<_> = fds.iter().map(|fd| PollFd::new(*fd, PollFlags::POLLIN)).collect();
+    while let Err(error) = poll(&mut fds, timeout) {
+        if error != Errno::EINTR {
+            return Err(error.into());
         }
     }
+    Ok(std::array::from_fn(|index| fds.get(index).and_then(PollFd::any).unwrap_or(false)))
 }
 
-fn resize_notices() -> io::Result<nix::sys::signalfd::SignalFd> {
-    use nix::sys::signal::{SigSet, Signal};
-    use nix::sys::signalfd::{SfdFlags, SignalFd};
-    let mut mask = SigSet::empty();
-    mask.add(Signal::SIGWINCH);
+fn resize_notices() -> io::Result<SignalFd> {
+    let mask = SigSet::from(Signal::SIGWINCH);
     mask.thread_block()?;
     Ok(SignalFd::with_flags(&mask, SfdFlags::SFD_NONBLOCK | SfdFlags::SFD_CLOEXEC)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Relay;
+
+    #[test]
+    fn the_escape_sequence_works_across_reads() {
+        let (relay, mut is_escaped) = (Relay { escape: Some(1), ..Relay::default() }, false);
+        assert_eq!(relay.filter(b"q\x01\x01q\x01", &mut is_escaped).unwrap(), b"q\x01q");
+        assert_eq!(relay.filter(b"q", &mut is_escaped), None);
+    }
 }

@@ -1,61 +1,59 @@
-//! What the `lxc-*` commands share: which container they are about, and their words on errors.
+//! The `lxc-*` commands, and the tools that LXC's guides use beside them.
 //!
-//! Source: lxc(7) and each command's manual page.
+//! See lxc(7) and each command's manual page. Messages that LXC itself prints keep its English.
 
 pub mod absent;
 pub mod attach;
+mod autostart;
+mod brctl;
+mod cgroup;
+mod common;
+mod companions;
+mod console;
 pub mod copy;
 pub mod create;
+mod host_info;
 pub mod ls;
+mod monitor;
+mod pattern;
+mod snapshot;
 pub mod start;
 pub mod stop;
+mod template;
 
-use std::fmt::Display;
-use std::process::ExitCode;
-
-use super::args::{own_name, parse};
-use crate::container::runtime::store::ContainerDir;
+use super::system::apt;
 
 /// The commands of this module, by the name that each has on a world's `PATH`.
 pub(super) const TOOLS: &[(&str, super::Verb)] = &[
     ("lxc-attach", attach::attach),
+    ("lxc-autostart", autostart::autostart),
+    ("lxc-cgroup", cgroup::cgroup),
+    ("lxc-checkconfig", host_info::checkconfig),
+    ("lxc-config", host_info::config),
+    ("lxc-console", console::console),
     ("lxc-copy", copy::copy),
     ("lxc-create", create::create),
     ("lxc-destroy", create::destroy),
+    ("lxc-execute", start::execute),
+    ("lxc-freeze", stop::freeze),
     ("lxc-info", ls::info),
     ("lxc-ls", ls::ls),
+    ("lxc-monitor", monitor::monitor),
+    ("lxc-snapshot", snapshot::snapshot),
     ("lxc-start", start::start),
     ("lxc-stop", stop::stop),
+    ("lxc-top", ls::top),
+    ("lxc-unfreeze", stop::unfreeze),
+    ("lxc-wait", monitor::wait),
+    ("brctl", brctl::brctl),
+    ("debootstrap", companions::debootstrap),
+    ("newgidmap", companions::newgidmap),
+    ("newuidmap", companions::newuidmap),
+    // The package managers of the distributions that containers can have.
+    ("apk", apt::main),
+    ("apt-cache", apt::main),
+    ("dnf", apt::main),
+    ("dpkg", apt::main),
+    ("pacman", apt::main),
+    ("yum", apt::main),
 ];
-
-/// The container that a command is about: `-n NAME`, or a word.
-#[derive(clap::Args, Debug)]
-struct Which {
-    /// The container; `-n` may be left out
-    #[arg(short, long, required_unless_present = "word")]
-    name: Option<String>,
-    #[arg(hide = true, conflicts_with = "name")]
-    word: Option<String>,
-}
-
-impl Which {
-    fn place(self) -> ContainerDir {
-        ContainerDir::new(&self.name.or(self.word).unwrap_or_default())
-    }
-}
-
-/// Says an error, in LXC's form: tool, container, what happened.
-fn say(place: &ContainerDir, words: impl Display) {
-    eprintln!("{}: {}: {words}", own_name().display(), place.name);
-}
-
-/// Says an error and gives the exit code 1.
-fn fail(place: &ContainerDir, words: impl Display) -> ExitCode {
-    say(place, words);
-    ExitCode::FAILURE
-}
-
-/// Whether a name can be a container's.
-fn is_name(name: &str) -> bool {
-    !["", ".", ".."].contains(&name) && !name.contains('/') && name.len() < 64
-}

@@ -1,0 +1,2 @@
+# The settings of the user's login shell.
+alias ll='ls -l'

@@ -1,0 +1,99 @@
+//! A container's control groups, `lxc.payload.NAME`.
+//!
+//! Only a world that root opened has cgroups: the sandbox mounts the world's own groups writable
+//! and everything else read-only. Moving a process into a group takes several milliseconds, so a
+//! container gets groups only when its config or `lxc-cgroup` needs them.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use super::super::wording::explain;
+use super::store::ContainerDir;
+use super::{Doing, Error};
+
+/// Control files that version 2 renamed, as (version 2, version 1). Either name works on any host.
+const RENAMED: &[(&str, &str)] =
+    &[("memory.max", "memory.limit_in_bytes"), ("memory.current", "memory.usage_in_bytes")];
+
+/// The directories of one container's groups, one for each hierarchy.
+pub(crate) struct Cgroups(Vec<PathBuf>);
+
+impl Cgroups {
+    /// Returns the container's groups, which need not exist yet.
+    pub fn of(place: &ContainerDir) -> Self {
+        let mounts = fs::read_to_string("/proc/self/mounts").unwrap_or_default();
+        let name = format!("lxc.payload.{}", place.id());
+        Self(writable_hierarchies(&mounts).map(|root| Path::new(root).join(&name)).collect())
+    }
+
+    /// Returns true if the world has cgroups.
+    pub fn are_available(&self) -> bool {
+        !self.0.is_empty()
+    }
+
+    /// Creates the groups and moves processes into them. Returns false if the world has no cgroups.
+    pub fn create(&self, pids: &[i32]) -> bool {
+        let created = self.0.iter().filter(|dir| fs::create_dir(dir).is_ok() || dir.is_dir());
+        let any = created.count() > 0;
+        pids.iter().for_each(|pid| self.add(*pid));
+        any
+    }
+
+    /// Moves a process into those groups that exist. 0 means this process.
+    pub fn add(&self, pid: i32) {
+        for dir in &self.0 {
+            let _ = fs::write(dir.join("cgroup.procs"), pid.to_string());
+        }
+    }
+
+    /// Finds a control file under the name that either cgroup version gives it.
+    pub fn file(&self, name: &str) -> Option<PathBuf> {
+        let both = RENAMED.iter().find(|(new, old)| *new == name || *old == name);
+        let names = both.map_or([name, name], |(new, old)| [*new, *old]);
+        let mut paths = self.0.iter().flat_map(|dir| names.map(|name| dir.join(name)));
+        paths.find(|path| !name.contains('/') && path.is_file())
+    }
+
+    /// Writes a control file.
+    pub fn set(&self, name: &str, value: &str) -> Result<(), Error> {
+        let path = self.file(name).ok_or_else(|| explain("container-cgroup-file", name))?;
+        let translated = match value {
+            "max" if path.ends_with("memory.limit_in_bytes") => "-1",
+            "-1" if path.ends_with("memory.max") => "max",
+            other => other,
+        };
+        fs::write(path, translated).doing(|| format!("cgroup {name} = {value}"))
+    }
+
+    /// Removes the groups if they are empty.
+    pub fn remove(&self) {
+        self.0.iter().for_each(|dir| drop(fs::remove_dir(dir)));
+    }
+}
+
+/// Returns the mount points of the cgroup hierarchies whose topmost mount is writable.
+fn writable_hierarchies(mounts: &str) -> impl Iterator<Item = &str> {
+    let hierarchies =
+        mounts.lines().filter_map(|line| match line.split(' ').collect::<Vec<_>>()[..] {
+            [_, point, "cgroup" | "cgroup2", options, ..] => {
+                Some((point, options.starts_with("rw")))
+            }
+            _ => None,
+        });
+    let topmost: std::collections::BTreeMap<&str, bool> = hierarchies.collect();
+    topmost.into_iter().filter_map(|(point, is_writable)| is_writable.then_some(point))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::writable_hierarchies;
+
+    #[test]
+    fn only_writable_hierarchies_are_used() {
+        let mounts = "cgroup /sys/fs/cgroup/memory cgroup ro,memory 0 0\n\
+                      cgroup /sys/fs/cgroup/memory cgroup rw,memory 0 0\n\
+                      cgroup2 /sys/fs/cgroup/unified cgroup2 ro,relatime 0 0\n\
+                      /dev/vda / ext4 rw 0 0\n";
+        assert_eq!(writable_hierarchies(mounts).collect::<Vec<_>>(), ["/sys/fs/cgroup/memory"]);
+    }
+}
