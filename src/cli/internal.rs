@@ -1,4 +1,4 @@
-//! Verbs that the program calls on itself: the processes of a world. `ps` shows them by these names.
+//! Hidden subcommands that the program runs itself. `ps` shows these names inside a world.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -24,7 +24,7 @@ pub fn server(args: &[OsString]) -> ExitCode {
     };
     let answer = |question: Question| question.answer(Ok(serde_json::Value::Null));
     match Reporter::connect(&socket_path(), introduction, answer) {
-        Ok(_line) => loop {
+        Ok(_connection) => loop {
             nix::unistd::pause();
         },
         Err(error) => fail("server", &error, 3),

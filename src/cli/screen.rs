@@ -1,4 +1,4 @@
-//! `terrarium`, `terrarium screen`: the screen.
+//! `terrarium`, `terrarium screen` and `terrarium playground`: the commands that open the screen.
 
 use std::ffi::OsString;
 
@@ -11,31 +11,39 @@ use crate::i18n::Message;
 use crate::lab::Course;
 use crate::tui::host::Host;
 use crate::tui::shell::FullWidth;
-use crate::tui::{Demo, Gone, run, shared_moment};
+use crate::tui::{Demo, Gone, run, run_playground, shared_moment};
 
-/// Open the screen: the labs, and the world under glass.
+/// Open the screen: the list of labs and their live diagrams.
 #[derive(Parser)]
 #[command(name = "terrarium screen")]
-struct Args {
-    /// Where this machine refuses namespaces: run Raft labs on the machine itself, on addresses of their own.
+pub(super) struct Args {
+    /// If this host does not allow namespaces, run Raft labs directly on loopback addresses.
     #[arg(long)]
     loopback: bool,
     /// Restart this lab in presentation mode, or replay the journal in this folder.
     #[arg(long, value_name = "LAB", num_args = 0..=1, hide = true)]
     demo: Option<Option<String>>,
-    /// From this step on.
+    /// Start the demo at this step.
     #[arg(long, value_name = "STEP", hide = true)]
     step: Option<String>,
-    /// Record that into this file.
+    /// Record the demo to this file.
     #[arg(long, value_name = "FILE", hide = true)]
     record: Option<PathBuf>,
-    /// The descriptor of the supervisor's socket.
+    /// Start in the playground.
+    #[arg(long, hide = true, conflicts_with = "demo")]
+    playground: bool,
+    /// Delete the playground's saved world first.
+    #[arg(long, hide = true, requires = "playground")]
+    reset: bool,
+    /// The file descriptor of the socket to the supervisor.
     #[arg(long, value_name = "FD", hide = true)]
     host: Option<i32>,
 }
 
 pub fn main(words: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium screen", words);
+    // Without a value, `--demo` asks for any world with which to try the screen.
+    let playground = args.playground || args.demo == Some(None);
     let lab = args.demo.flatten();
     // Before `terrarium demo` existed, `--demo` took the folder of a journal.
     let is_lab = |id: &str| Course::of_environment().is_ok_and(|course| course.lab(id).is_some());
@@ -47,21 +55,39 @@ pub fn main(words: &[OsString]) -> ExitCode {
     }
     match args.host {
         Some(fd) => {
-            // However the supervisor ends, the terminal is given back.
+            // If the supervisor dies, SIGHUP makes the screen restore the terminal and exit.
             let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGHUP);
-            show(
-                Host::inherited(fd),
-                lab.map(|lab| Demo { lab, step: args.step, record: args.record }),
-            )
+            let host = Host::inherited(fd);
+            let demo = lab.map(|lab| Demo { lab, step: args.step, record: args.record });
+            match demo {
+                None if playground => exit_code("playground", run_playground(host, args.reset)),
+                None => exit_code("screen", run(host, None)),
+                demo => exit_code("demo", run(host, demo)),
+            }
         }
         None => super::supervisor::main(words, args.loopback),
     }
 }
 
-/// Shows the screen over a host until the person leaves.
-fn show(host: Host, demo: Option<Demo>) -> ExitCode {
-    let verb = if demo.is_some() { "demo" } else { "screen" };
-    match run(host, demo) {
+/// Open the playground: five Raft nodes, a union and a replicated volume, with a shell and no steps.
+#[derive(Parser)]
+#[command(name = "terrarium playground")]
+pub(super) struct PlaygroundArgs {
+    /// Delete everything that was saved in the playground, and set it up again.
+    #[arg(long)]
+    reset: bool,
+}
+
+/// Runs `terrarium playground`.
+pub(super) fn playground(words: &[OsString]) -> ExitCode {
+    let args: PlaygroundArgs = super::parse("terrarium playground", words);
+    let words = ["--playground"].into_iter().chain(args.reset.then_some("--reset"));
+    super::supervisor::main(&words.map(OsString::from).collect::<Vec<_>>(), false)
+}
+
+/// Returns the exit code for the way in which the screen ended, and prints any error.
+fn exit_code(verb: &str, outcome: std::io::Result<Gone>) -> ExitCode {
+    match outcome {
         Ok(Gone::Left) => ExitCode::SUCCESS,
         Ok(Gone::Signal(number)) => ExitCode::from(128 + u8::try_from(number).unwrap_or(0)),
         Err(error) => super::fail(verb, &error, 5),
@@ -72,11 +98,7 @@ fn show(host: Host, demo: Option<Demo>) -> ExitCode {
 pub(super) fn replay(verb: &str, path: &Path) -> ExitCode {
     match shared_moment::run(path) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(why) => super::fail(
-            verb,
-            &format!("{}: {}", path.display(), super::texts().of_english(&why.to_string())),
-            2,
-        ),
+        Err(why) => super::fail(verb, &format!("{}: {why}", path.display()), 2),
     }
 }
 

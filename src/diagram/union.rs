@@ -1,13 +1,15 @@
-//! A union: first what one sees, each name in the colour of the layer that gives it; then a column a layer, the writable one first.
+//! The union diagram. The first column is the merged view, with each name in the colour of the
+//! branch that provides it. One column per branch follows, the topmost first.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use super::canvas::Canvas;
-use super::caption::{last, say};
+use super::caption::{draw_storage_caption, last};
 use super::headline::Sentences;
-use super::name_table::{self, Cell, Head, surplus};
+use super::name_table::{self, Cell, Head};
 use super::scene::Scene;
+use super::theme::Paint;
 use crate::raft::Term;
 use crate::union::{BranchInfo, UnionEvent};
 use crate::world::disks::UnionName;
@@ -15,24 +17,31 @@ use crate::world::storage_era::{Storage, StorageEra};
 use crate::world::union::Mount;
 use crate::world::{What, World};
 
-/// Draws the union in which something happened last.
+/// The maximum number of unchanged names that are listed rather than counted.
+const FEW: usize = 8;
+
+/// Draws the most recently used union.
 pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(scene.theme, scene.pane(), area, buffer);
     let mounts = &scene.world.union.mounts;
     let Some((at, mount)) = mounts.iter().max_by_key(|(_, mount)| mount.at) else {
         let rest = scene.tr("union-empty");
-        say(&mut canvas, scene, Sentences { rest, ..Sentences::default() });
+        draw_storage_caption(&mut canvas, scene, Sentences { rest, ..Sentences::default() });
         return;
     };
     let why = last(scene, |what| matches!(what, What::Union(_)));
     let head = scene.texts.with("union-head", &[("branches", mount.branches.len().into())]);
-    let rest = say(&mut canvas, scene, Sentences { head, rest: scene.tr("union-rest"), why });
+    let rest = draw_storage_caption(
+        &mut canvas,
+        scene,
+        Sentences { head, rest: scene.tr("union-rest"), why },
+    );
     let name = at.trim_end_matches('/').rsplit('/').next().unwrap_or(at).to_owned();
     let seen = Head { name: [name, String::new()], below: scene.tr("union-seen"), colour: None };
     layers(&mut canvas, scene, rest, seen, mount);
 }
 
-/// The names of a union and the layers that have them; `seen` heads the first column.
+/// Draws the table of a union's names and branches. `seen` is the header of the merged view.
 pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head, mount: &Mount) {
     let paths = mount.branches.iter().map(|branch| &branch.path);
     let colours: Vec<Term> =
@@ -47,7 +56,7 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
     let row = |name: &UnionName| {
         let shown =
             name.path.trim_start_matches('/').to_owned() + if name.folder { "/" } else { "" };
-        // The names may be of a moment when there were more branches.
+        // The names may have been read before a branch was removed.
         let seen = match name.given.first().and_then(|i| colours.get(*i)) {
             Some(colour) => Cell::Lit(*colour, shown),
             None => Cell::Dim(shown),
@@ -56,17 +65,15 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
             .chain(colours.iter().enumerate().map(|(i, colour)| cell(scene, *colour, name, i)))
             .collect()
     };
-    let (names, more) = names(scene, mount, name_table::rows(area));
-    let mut rows: Vec<Vec<Cell>> = names.into_iter().map(row).collect();
-    rows.extend((more > 0).then(|| {
-        let more = scene.texts.with("more-names", &[("n", more.into())]);
-        std::iter::once(Cell::Dim(more)).chain(mount.branches.iter().map(|_| Cell::Empty)).collect()
-    }));
-    name_table::draw(canvas, area, &heads, &rows);
+    let (names, summary) = names(scene, mount, name_table::rows(area));
+    let rows: Vec<Vec<Cell>> = names.into_iter().map(row).collect();
+    let below = name_table::draw(canvas, area, &heads, &rows);
+    canvas.fit(area.x + 3, below, area.width.saturating_sub(4), &summary, scene.of(Paint::Dim));
 }
 
-/// A layer's colour, which it keeps whatever else comes and goes: the lowest of the first union has the first. `now`: the branches of
-/// the union that is looked at, topmost first.
+/// Returns the colour of a branch, which stays the same when other branches are added or removed.
+/// Colours are assigned from the bottom of the first union upwards. `now` lists the branches of the
+/// displayed union, the topmost first.
 pub fn colour<'a>(
     world: &'a World,
     now: impl DoubleEndedIterator<Item = &'a String>,
@@ -85,13 +92,14 @@ pub fn colour<'a>(
     known.iter().take_while(|path| **path != layer).count() as Term + 1
 }
 
-/// What a person calls a branch: `writable`, and `aufstest1` for `/var/lib/lxc/aufstest1/rootfs`.
+/// Returns the short name of a branch: its last component, or `aufstest1` for
+/// `/var/lib/lxc/aufstest1/rootfs`.
 pub fn short(path: &str) -> &str {
     let mut parts = path.trim_end_matches('/').rsplit('/').filter(|part| *part != "rootfs");
     parts.next().filter(|part| !part.is_empty()).unwrap_or(path)
 }
 
-/// What a layer has of a name.
+/// Returns the cell for a name in one branch.
 fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cell {
     match () {
         () if name.hidden.contains(&branch) => Cell::Dark(colour, scene.tr("union-hidden")),
@@ -104,31 +112,47 @@ fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cel
     }
 }
 
-/// The names for so many rows, and how many more there are: those of which the step speaks, then those that changed last, then those in
-/// which layers differ, then what lies on top.
-fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a UnionName>, usize) {
-    let goal = &scene.guidance.goal;
-    let is_meant = |name: &UnionName| {
-        goal.split('`').any(|word| word.trim_matches('/') == name.path.trim_matches('/'))
+/// Returns the names to list in `rows` rows, and a summary of the names that are left out.
+///
+/// The step's own names come first, then the most recently changed ones, then the others in which
+/// the branches differ. Unchanged names are listed only if there are at most [`FEW`] of them.
+fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a UnionName>, String) {
+    let is_in_goal = |name: &UnionName| {
+        let mut words = scene.guidance.goal.split('`');
+        words.any(|word| word.trim_matches('/') == name.path.trim_matches('/'))
     };
-    let changed: Vec<&str> =
+    let recent: Vec<&str> =
         scene.world.recent.iter().rev().filter_map(|event| changed(&event.what)).collect();
-    let rank = |name: &&UnionName| {
-        let last = changed.iter().position(|path| *path == name.path).unwrap_or(changed.len());
-        (!is_meant(name), last, name.given == [mount.branches.len().saturating_sub(1)])
+    let age = |name: &UnionName| recent.iter().position(|path| *path == name.path);
+    let is_writable =
+        |i: &usize| mount.branches.get(*i).is_some_and(|it| it.permission.starts_with("rw"));
+    let is_notable = |name: &&UnionName| {
+        let is_written = matches!(&name.given[..], [only] if is_writable(only));
+        let differs = !name.hidden.is_empty() || !name.whiteouts.is_empty();
+        is_written || differs || is_in_goal(name) || age(name).is_some()
     };
-    let mut names: Vec<&UnionName> = mount.names.iter().collect();
-    names.sort_by_key(rank);
-    // What is in a folder that is not shown is not counted, as `ls` does not.
-    let rest = names.split_off(names.len() - surplus(names.len(), rows));
-    names.sort_by_key(|name| &name.path);
-    (names, rest.iter().filter(|name| name.path.matches('/').count() == 1).count())
+    let (mut listed, mut unchanged): (Vec<_>, Vec<_>) = mount.names.iter().partition(is_notable);
+    listed.sort_by_key(|name| (!is_in_goal(name), age(name).unwrap_or(usize::MAX)));
+    if unchanged.len() <= FEW && listed.len() + unchanged.len() <= rows {
+        listed.append(&mut unchanged);
+    }
+    let has_summary = listed.len() > rows || !unchanged.is_empty();
+    let cut_off = listed.len().saturating_sub(rows.saturating_sub(has_summary.into()));
+    listed.truncate(listed.len() - cut_off);
+    listed.sort_by_key(|name| &name.path);
+    // The contents of unchanged directories are not read, so only top-level names can be counted.
+    let top_level = unchanged.iter().filter(|name| name.path.matches('/').count() == 1).count();
+    let counts = [("more-names", cut_off), ("union-unchanged", top_level)];
+    let counts = counts.into_iter().filter(|(_, n)| *n > 0);
+    let summary: Vec<String> =
+        counts.map(|(id, n)| scene.texts.with(id, &[("n", n.into())])).collect();
+    (listed, summary.join("   "))
 }
 
-/// The name that a happening changed.
+/// Returns the path that an event changed.
 fn changed(what: &What) -> Option<&str> {
-    let What::Union(happening) = what else { return None };
-    match happening {
+    let What::Union(event) = what else { return None };
+    match event {
         UnionEvent::Placed { path, .. }
         | UnionEvent::CopiedUp { path, .. }
         | UnionEvent::WhiteoutMade { path, .. }
