@@ -49,7 +49,9 @@ fn check_as(who: Who, script: &str, expected: &str, errors: &[&str]) {
 /// Shell functions for the scripts. `make NAME LINE…` creates a BusyBox container with more config
 /// lines, `on NAME SCRIPT` runs a script in it, and `await COMMAND` repeats until it succeeds.
 const PRELUDE: &str = r#"
-    make() { lxc-create -q -t busybox -n $1; c=$1; shift; printf '%s\n' "$@" >>/var/lib/lxc/$c/config; }
+    make() {
+        c=$1; shift; lxc-create -q -t busybox -n $c; printf '%s\n' "$@" >> /var/lib/lxc/$c/config
+    }
     on() { lxc-attach -n $1 -- sh -c "$2"; }
     await() { timeout 60 sh -c "until $1; do sleep 0.02; done" >/dev/null || echo "never: $1"; }
 "#;
@@ -69,18 +71,25 @@ fn the_homework_part_d() {
             before=$(sum)
             mkdir aufstest2
             mkdir aufstest2/rootfs
-            mount -t aufs -o dirs=/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest2/rootfs
-            sed 's#^lxc.rootfs.path.*#lxc.rootfs = /var/lib/lxc/aufstest2/rootfs#; s#^lxc.uts.name.*#lxc.utsname = aufstest2#' \
+            mount -t aufs -o dirs=/var/lib/lxc/aufstest1/rootfs/=ro \
+                none /var/lib/lxc/aufstest2/rootfs
+            sed 's#^lxc.rootfs.path.*#lxc.rootfs = /var/lib/lxc/aufstest2/rootfs#
+                 s#^lxc.uts.name.*#lxc.utsname = aufstest2#' \
                 aufstest1/config > aufstest2/config
             lxc-start -n aufstest2 && lxc-ls -f
             lxc-attach -n aufstest2 -- touch /root/new; echo "first $?"
             lxc-stop -n aufstest2 && umount aufstest2/rootfs
             cd /var/lib/lxc/aufstest2/
             mkdir writable
-            mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest2/rootfs
+            mount -t aufs \
+                -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro \
+                none /var/lib/lxc/aufstest2/rootfs
             lxc-start -n aufstest2
-            timeout 60 sh -c 'until lab status | grep -q "aufstest2 .*aufstest2/writable=rw"; do sleep 0.01; done' || echo no layers
-            lxc-attach -n aufstest2 -- sh -c 'touch /root/new && rm /etc/issue && ls /root && hostname'; echo "second $?"
+            timeout 60 sh -c 'until lab status | grep -q "aufstest2 .*aufstest2/writable=rw"
+                do sleep 0.01; done' || echo no layers
+            lxc-attach -n aufstest2 -- \
+                sh -c 'touch /root/new && rm /etc/issue && ls /root && hostname'
+            echo "second $?"
             cd ..
             ls aufstest1/rootfs/root; ls -A aufstest2/writable/root aufstest2/writable/etc
             test "$before" = "$(sum)" && echo unchanged
@@ -94,7 +103,8 @@ fn the_homework_part_d() {
             "{who:?}: {seen}{stderr}"
         );
         let after = seen.split("first 1").nth(1).unwrap();
-        let wanted = "new\naufstest2\nsecond 0\naufstest2/writable/etc:\n.wh.issue\n\naufstest2/writable/root:\nnew\nunchanged\n";
+        let wanted = "new\naufstest2\nsecond 0\naufstest2/writable/etc:\n.wh.issue\n\n\
+                      aufstest2/writable/root:\nnew\nunchanged\n";
         assert_eq!(after.trim_start(), wanted, "{who:?}: {stderr}");
     }
 }
@@ -105,10 +115,12 @@ fn a_container_is_a_separate_machine() {
     for who in everybody() {
         let seen = with_c1(
             who,
-            "lxc-attach -n c1 -- sh -c 'hostname; cat /proc/1/comm; ls /sys/class/net; cat /proc/self/status | grep NoNewPrivs; echo $container'
+            "lxc-attach -n c1 -- sh -c 'hostname; cat /proc/1/comm; ls /sys/class/net
+               grep NoNewPrivs /proc/self/status; echo $container'
              lxc-attach -n c1 -- ps -o args | grep -c -e terrarium -e keeper
              for ns in user mnt pid uts ipc net; do
-               test $(lxc-attach -n c1 -- readlink /proc/self/ns/$ns) != $(readlink /proc/self/ns/$ns) || echo shared $ns; done",
+               inner=$(lxc-attach -n c1 -- readlink /proc/self/ns/$ns)
+               test $inner != $(readlink /proc/self/ns/$ns) || echo shared $ns; done",
         );
         assert_eq!(seen, "c1\ninit\neth0\nlo\nNoNewPrivs:\t0\nlxc\n0\n", "{who:?}");
     }
@@ -141,7 +153,8 @@ fn root_in_a_container_is_confined() {
             try mknod /tmp/disk b 8 0
             mkdir /tmp/t; mount -t tmpfs t /tmp/t && try mknod /tmp/t/disk b 8 0
             mkdir /tmp/m
-            for fs in proc sysfs devtmpfs cgroup cgroup2 debugfs tracefs securityfs; do try mount -t $fs x /tmp/m; done
+            for fs in proc sysfs devtmpfs cgroup cgroup2 debugfs tracefs securityfs
+            do try mount -t $fs x /tmp/m; done
             try umount /proc/sys
             try mount -o remount,rw /proc/sys
             try mount -o remount,bind,rw /sys
@@ -157,7 +170,8 @@ fn root_in_a_container_is_confined() {
             try reboot -f
             try kill -0 2000000
             try ls /proc/1/fd/999
-            ls /dev | grep -v -e '^console$' -e '^tty[12]*$' -e '^pt' -e '^std' -e '^fd$' | tr '\n' ' '
+            ls /dev | grep -v -e '^console$' -e '^tty[1-4]*$' -e '^pt' -e '^std' \
+                -e '^fd$' | tr '\n' ' '
             grep CapBnd /proc/self/status
 E
             lxc-attach -n c1 -- sh /escape
@@ -185,7 +199,8 @@ fn exit_codes() {
     for who in everybody() {
         let seen = with_c1(
             who,
-            "for c in 'exit 0' 'exit 7' 'kill -9 $$'; do lxc-attach -n c1 -- sh -c \"$c\"; echo $?; done
+            "for c in 'exit 0' 'exit 7' 'kill -9 $$'
+             do lxc-attach -n c1 -- sh -c \"$c\"; echo $?; done
              lxc-attach -n c1 -- nosuch 2>/dev/null; echo $?
              lxc-attach -n c1 -- /etc/passwd 2>/dev/null; echo $?
              lxc-attach -n other -- true 2>/dev/null; echo $?
@@ -210,7 +225,8 @@ fn killing_init_or_the_monitor_stops_the_container() {
     for who in everybody() {
         let seen = with_c1(
             who,
-            "kill -9 $(lxc-info -n c1 -p -H); until lxc-info -n c1 -s -H | grep -q STOPPED; do sleep 0.01; done; echo one
+            "kill -9 $(lxc-info -n c1 -p -H)
+             until lxc-info -n c1 -s -H | grep -q STOPPED; do sleep 0.01; done; echo one
              lxc-start -n c1
              pid=$(lxc-info -n c1 -p -H); kill -9 $(pgrep 'lxc monitor')
              while test -d /proc/$pid; do sleep 0.01; done; lxc-info -n c1 -s -H
@@ -231,7 +247,9 @@ fn a_container_is_rebooted_from_inside() {
              for i in $(seq 1000); do
                now=$(lxc-info -n c1 -p -H); test 0$now -gt $pid && echo again && break; sleep 0.01
              done
-             lxc-attach -n c1 -- kill -USR2 1; while lxc-info -n c1 -s -H | grep -q RUNNING; do sleep 0.01; done; lxc-info -n c1 -s -H",
+             lxc-attach -n c1 -- kill -USR2 1
+             while lxc-info -n c1 -s -H | grep -q RUNNING; do sleep 0.01; done
+             lxc-info -n c1 -s -H",
         );
         assert_eq!(seen, "again\nSTOPPED\n", "{who:?}");
     }
@@ -245,7 +263,8 @@ fn the_number_of_processes_is_limited() {
             who,
             "lxc-attach -n c1 -- sh -c 'while :; do sleep 1000 & done' >/dev/null 2>&1; echo $?
              n=$(ps ax | grep -c '[s]leep 1000'); test $n -gt 500 -a $n -lt 1100 && echo bounded
-             lxc-info -n c1 -s -H; lxc-stop -k -n c1; lxc-info -n c1 -s -H; lxc-start -n c1; lxc-attach -n c1 -- echo again",
+             lxc-info -n c1 -s -H; lxc-stop -k -n c1; lxc-info -n c1 -s -H
+             lxc-start -n c1; lxc-attach -n c1 -- echo again",
         );
         assert_eq!(seen, "2\nbounded\nRUNNING\nSTOPPED\nagain\n", "{who:?}");
     }
@@ -260,13 +279,15 @@ fn a_mount_entry_binds_a_directory() {
         let output = home.run(
             "lxc-create -t busybox -n c1 >/dev/null
              mkdir -p /mnt/gv0; echo text > /mnt/gv0/file
-             cp /var/lib/lxc/c1/config base
-             echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> /var/lib/lxc/c1/config
-             lxc-start -n c1 && lxc-attach -n c1 -- sh -c 'cat /mnt/gv0/file; echo more > /mnt/gv0/other'
+             config=/var/lib/lxc/c1/config; cp $config base
+             echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> $config
+             lxc-start -n c1
+             lxc-attach -n c1 -- sh -c 'cat /mnt/gv0/file; echo more > /mnt/gv0/other'
              cat /mnt/gv0/other; lxc-stop -k -n c1
-             (cat base; echo 'lxc.mount.entry = /no/such x none bind,create=dir 0 0') > /var/lib/lxc/c1/config; lxc-start -n c1
-             (cat base; echo 'lxc.mount.entry = /etc ../../x none bind 0 0') > /var/lib/lxc/c1/config; lxc-start -n c1
-             (cat base; echo 'lxc.colour = red'; echo 'lxc.apparmor.profile = generated') > /var/lib/lxc/c1/config; lxc-start -n c1",
+             try() { (cat base; printf '%s\\n' \"$@\") > $config; lxc-start -n c1; }
+             try 'lxc.mount.entry = /no/such x none bind,create=dir 0 0'
+             try 'lxc.mount.entry = /etc ../../x none bind 0 0'
+             try 'lxc.colour = red' 'lxc.apparmor.profile = generated'",
         );
         assert_eq!(out(&output), "text\nmore\n", "{who:?}: {}", err(&output));
         let text = err(&output);
@@ -293,7 +314,8 @@ fn containers_on_a_bridge_reach_each_other() {
         let output = home.run(
             "for c in c1 c2; do lxc-create -t busybox -n $c >/dev/null; lxc-start -n $c; done
              lxc-ls -f | grep -o '10.0.3.1[01]'
-             lxc-attach -n c1 -- sh -c 'for a in 10.0.3.1 10.0.3.11 10.77.1.2; do ping -c 1 -w 20 $a >/dev/null && echo $a; done
+             lxc-attach -n c1 -- sh -c 'for a in 10.0.3.1 10.0.3.11 10.77.1.2
+               do ping -c 1 -w 20 $a >/dev/null && echo $a; done
                grep -o 00:16:3e:00:00:00 /proc/net/arp'
              lxc-stop -k -n c1; lxc-start -n c1; lxc-info -n c1 -i -H",
         );
@@ -310,7 +332,8 @@ fn containers_stop_with_their_world() {
         let home = Home::of(who);
         let token = format!("{}.5", 200_000 + std::process::id());
         let script = format!(
-            "lxc-create -t busybox -n c1 >/dev/null; lxc-start -n c1; lxc-attach -n c1 -- sleep {token} & \
+            "lxc-create -t busybox -n c1 >/dev/null; lxc-start -n c1
+             lxc-attach -n c1 -- sleep {token} & \
              until pgrep -f 'sleep {token}' >/dev/null; do sleep 0.01; done; touch up; wait"
         );
         let mut child = home.terrarium(["run", "--", "sh", "-c", &script]).spawn().unwrap();
@@ -331,15 +354,19 @@ fn a_volume_in_a_container() {
         let output = home.run(
             "sudo apt install glusterfs-server lxc >/dev/null && sudo systemctl start glusterd
              gluster peer probe server2 >/dev/null; gluster peer probe server3 >/dev/null
-             gluster volume create gv0 replica 3 server1:/data/b server2:/data/b server3:/data/b >/dev/null
-             gluster volume start gv0 >/dev/null; mkdir /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0 || exit
+             gluster volume create gv0 replica 3 server1:/data/b server2:/data/b server3:/data/b \
+               >/dev/null
+             gluster volume start gv0 >/dev/null; mkdir /mnt/gv0
+             mount -t glusterfs server1:/gv0 /mnt/gv0 || exit
              lxc-create -t busybox -n c1 >/dev/null; cd /var/lib/lxc/c1
              echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> config
              echo 'lxc.mount.entry = /data/b mnt/brick none bind,create=dir 0 0' >> config
              lxc-start -n c1
-             lxc-attach -n c1 -- sh -c 'echo bound > /mnt/gv0/a; mkdir /m; mount -t glusterfs server1:/gv0 /m && echo inside > /m/b'
+             lxc-attach -n c1 -- sh -c 'echo bound > /mnt/gv0/a
+               mkdir /m; mount -t glusterfs server1:/gv0 /m && echo inside > /m/b'
              for s in server1 server2 server3; do lab on $s cat /data/b/a /data/b/b; done
-             until event=$(grep -ho '\"mounts\":[^]]*mnt/brick[^]]*' /run/terrarium/world/journal/*); do sleep 0.01; done
+             until event=$(grep -ho '\"mounts\":[^]]*mnt/brick[^]]*' /run/terrarium/world/journal/*)
+             do sleep 0.01; done
              echo \"$event\" | tail -n 1",
         );
         let seen = out(&output);
@@ -370,7 +397,7 @@ fn at_a_terminal() {
         terminal.wait_for("/dev/pts/");
         terminal.wait_for("33 101");
         terminal.press("sh -c 'echo rea\"\"dy; exec sleep 1000'\n");
-        terminal.wait_for("ready"); // printed by the command, so the key reaches it and not the shell
+        terminal.wait_for("ready"); // the command is running, so it receives the next key
         terminal.press("\x03");
         terminal.wait_for("root@c1:");
         terminal.press("echo in''terrupted $?\n");

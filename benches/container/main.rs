@@ -1,7 +1,9 @@
-//! `cargo bench --bench container`: a start and an attach beside real LXC and beside bare namespaces, in one run.
+//! `cargo bench --bench container`: times starting and attaching, compared with bare namespaces and
+//! with real LXC.
 //!
-//! Ours are measured in a fresh world, LXC (when it is installed and we are root) in a folder of its own with the same busybox
-//! root and an `empty` network. What is not there is left out and said. Every figure is a median in milliseconds, with the fastest beside it.
+//! Terrarium is measured in a new world. LXC is measured only if it is installed and the benchmark
+//! runs as root, in a temporary directory. Both use the same BusyBox root and an `empty` network.
+//! Each row shows the median and the fastest time in milliseconds.
 
 use std::fs;
 use std::os::unix::fs::DirBuilderExt;
@@ -17,25 +19,29 @@ use terrarium::sandbox::shims;
 #[path = "../common/mod.rs"]
 mod common;
 
-/// How many containers share one union image in the last row.
+/// The number of containers that share one image in the union row.
 const CROWD: usize = 10;
 
-/// Measures start and attach of a container beside real LXC and bare namespaces.
+/// Times starting and attaching to a container, compared with bare namespaces and real LXC.
 ///
 /// Example: cargo bench --bench container -- --rounds 50
 #[derive(Debug, Parser)]
 struct Args {
-    /// How often each thing is done.
+    /// Number of repetitions of each measurement
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=1000))]
     rounds: u32,
-    /// Measure ours, in the world that we are in.
+    /// Repeat only twice, to check that the benchmark works
+    #[arg(long, conflicts_with = "rounds")]
+    quick: bool,
+    /// Measure Terrarium's commands; the benchmark passes this to itself inside the world
     #[arg(long, hide = true)]
     inside: bool,
 }
 
 fn main() -> ExitCode {
     let args: Args = common::parse();
-    let measured = if args.inside { ours(args.rounds) } else { everybody(args.rounds) };
+    let rounds = if args.quick { 2 } else { args.rounds };
+    let measured = if args.inside { in_world(rounds) } else { compare(rounds) };
     match measured {
         Ok(()) => ExitCode::SUCCESS,
         Err(why) => {
@@ -45,41 +51,42 @@ fn main() -> ExitCode {
     }
 }
 
-fn everybody(rounds: u32) -> Result<(), String> {
-    println!("{:<34} {:>10} {:>10}", "milliseconds", "median", "fastest");
+fn compare(rounds: u32) -> Result<(), String> {
+    println!("{:<42} {:>10} {:>10}", "milliseconds", "median", "fastest");
     let own = std::env::current_exe().map_err(|e| format!("cannot find this program: {e}"))?;
     let folder = own_folder();
     let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
-    // Root works below a folder that is closed to others.
+    // Root may open a world only below a directory that other users cannot enter.
     let work = folder.join("work");
     made.and_then(|()| fs::create_dir(&work)).map_err(|e| format!("{}: {e}", folder.display()))?;
+    // A world cannot see the build directory, so it gets a copy of this program.
+    fs::copy(own, work.join("bench")).map_err(|e| format!("{}: {e}", work.display()))?;
     let status = Command::new(common::TERRARIUM)
-        .args(["run", "--"])
-        .arg(own)
+        .args(["run", "--", "./bench"])
         .args(["--inside", "--rounds", &rounds.to_string()])
         .current_dir(&work)
         .status();
     let _ = fs::remove_dir_all(&folder);
     let status = status.map_err(|e| format!("cannot open a world: {e}"))?;
     if !status.success() {
-        return Err("the world of ours failed".into());
+        return Err("the measurement inside the world failed".into());
     }
     bare(rounds)?;
     match real_lxc() {
         Some(tools) => real(&tools, rounds),
         None => {
-            println!("LXC: left out (it is not installed, or this is not root)");
+            println!("LXC: skipped (it must be installed, and the benchmark must run as root)");
             Ok(())
         }
     }
 }
 
-/// A folder for one run of the bench, so that it does not matter where it is started.
+/// Returns a temporary directory for this run, so that the working directory does not matter.
 fn own_folder() -> PathBuf {
     std::env::temp_dir().join(format!("terrarium-bench-{}", std::process::id()))
 }
 
-/// Runs a command that must succeed, silently.
+/// Runs a command without showing its output. Fails if the command does.
 fn run(program: &Path, args: &[&str]) -> Result<(), String> {
     let done = Command::new(program)
         .args(args)
@@ -91,24 +98,25 @@ fn run(program: &Path, args: &[&str]) -> Result<(), String> {
     if done.status.success() {
         return Ok(());
     }
-    let said = String::from_utf8_lossy(&done.stderr).trim().to_string();
-    Err(format!("{} {}: {said}", program.display(), args.join(" ")))
+    let stderr = String::from_utf8_lossy(&done.stderr).trim().to_string();
+    Err(format!("{} {}: {stderr}", program.display(), args.join(" ")))
 }
 
-/// Milliseconds that something takes.
+/// Returns how many milliseconds `work` takes.
 fn timed(work: impl FnOnce() -> Result<(), String>) -> Result<f64, String> {
-    let begun = Instant::now();
-    work().map(|()| begun.elapsed().as_secs_f64() * 1000.0)
+    let started = Instant::now();
+    work().map(|()| started.elapsed().as_secs_f64() * 1000.0)
 }
 
 fn row(name: &str, mut times: Vec<f64>) {
     times.sort_by(f64::total_cmp);
     if let (Some(fastest), Some(median)) = (times.first(), times.get(times.len() / 2)) {
-        println!("{name:<34} {median:>10.1} {fastest:>10.1}");
+        println!("{name:<42} {median:>10.1} {fastest:>10.1}");
     }
 }
 
-/// Starts, attaches to and stops `bench` again and again with the tools in a folder; `extra` goes to every command.
+/// Repeatedly starts, attaches to and stops the container `bench`, using the commands in `tools`.
+/// `extra` is added to every command line.
 fn cycle(name: &str, tools: &Path, extra: &[&str], rounds: u32) -> Result<(), String> {
     let tool = |name: &str| tools.join(name);
     let with = |more: &[&str]| {
@@ -135,15 +143,21 @@ fn cycle(name: &str, tools: &Path, extra: &[&str], rounds: u32) -> Result<(), St
     Ok(())
 }
 
-/// Ours, in the world that we are in.
-fn ours(rounds: u32) -> Result<(), String> {
+/// Measures Terrarium's commands from inside a world.
+fn in_world(rounds: u32) -> Result<(), String> {
     let tools = Path::new(shims::BIN);
-    run(&tools.join("lxc-create"), &["-q", "-t", "busybox", "-n", "bench"])?;
-    cycle("ours", tools, &[], rounds)?;
+    let create = |more: &[&str]| {
+        run(&tools.join("lxc-create"), &[&["-q", "-t", "busybox", "-n", "bench"], more].concat())
+    };
+    fs::write("empty.conf", "lxc.net.0.type = empty\n").map_err(|e| e.to_string())?;
+    create(&["-f", "empty.conf"])?;
+    cycle("Terrarium", tools, &[], rounds)?;
+    create(&["-P", "/srv/veth"])?;
+    cycle("Terrarium with veth", tools, &["-P", "/srv/veth"], rounds)?;
     crowd(tools)
 }
 
-/// Ten containers on one image: each has a union of its own writable branch over the same root.
+/// Starts several containers, each with its own writable branch on top of the same image.
 fn crowd(tools: &Path) -> Result<(), String> {
     let base = Path::new("/var/lib/lxc");
     let words = |e: std::io::Error| e.to_string();
@@ -159,7 +173,8 @@ fn crowd(tools: &Path) -> Result<(), String> {
         );
         run(Path::new("mount"), &["-t", "aufs", "-o", &branches, "none", &root.to_string_lossy()])?;
         let config = format!(
-            "lxc.include = /usr/share/lxc/config/common.conf\nlxc.rootfs.path = {}\nlxc.net.0.type = empty\n",
+            "lxc.include = /usr/share/lxc/config/common.conf\n\
+             lxc.rootfs.path = {}\nlxc.net.0.type = empty\n",
             root.display()
         );
         fs::write(dir.join("config"), config).map_err(words)?;
@@ -167,11 +182,11 @@ fn crowd(tools: &Path) -> Result<(), String> {
     let all = timed(|| {
         (0..CROWD).try_for_each(|n| run(&tools.join("lxc-start"), &["-n", &format!("crowd{n}")]))
     })?;
-    row(&format!("ours: start of {CROWD} on one union image"), vec![all]);
+    row(&format!("Terrarium: start {CROWD} on one union image"), vec![all]);
     (0..CROWD).try_for_each(|n| run(&tools.join("lxc-stop"), &["-k", "-n", &format!("crowd{n}")]))
 }
 
-/// The least that a container can cost: namespaces around `true`.
+/// Measures the lower bound: new namespaces around `true`.
 fn bare(rounds: u32) -> Result<(), String> {
     let unshare = Path::new("unshare");
     let bare = || {
@@ -191,7 +206,7 @@ fn bare(rounds: u32) -> Result<(), String> {
         )
     };
     if let Err(why) = bare() {
-        println!("bare namespaces: left out ({why})");
+        println!("bare namespaces: skipped ({why})");
         return Ok(());
     }
     let times = (0..rounds).map(|_| timed(bare)).collect::<Result<_, _>>()?;
@@ -199,7 +214,7 @@ fn bare(rounds: u32) -> Result<(), String> {
     Ok(())
 }
 
-/// The folder of real LXC's tools.
+/// Returns the directory of real LXC's commands, if they can be used.
 fn real_lxc() -> Option<PathBuf> {
     let folders = std::env::split_paths(&std::env::var_os("PATH")?).collect::<Vec<_>>();
     let own = fs::canonicalize(common::TERRARIUM).ok();
@@ -210,7 +225,7 @@ fn real_lxc() -> Option<PathBuf> {
     folders.iter().find(real).filter(|_| nix::unistd::geteuid().is_root()).cloned()
 }
 
-/// Real LXC, with the same kind of root in a folder of its own.
+/// Measures real LXC with the same kind of root file system.
 fn real(tools: &Path, rounds: u32) -> Result<(), String> {
     let dir = own_folder();
     let path = dir.to_string_lossy().into_owned();
@@ -222,11 +237,12 @@ fn real(tools: &Path, rounds: u32) -> Result<(), String> {
 
 fn prepare_real(dir: &Path) -> Result<(), String> {
     let root = dir.join("bench/rootfs");
-    let recipe = Recipe::of("busybox", "bench", &rootfs::host()).ok_or("no busybox style")?;
+    let recipe = Recipe::of("busybox", "bench", &rootfs::host()).ok_or("no busybox template")?;
     rootfs::make(&recipe, &root).map_err(|e| e.to_string())?;
     let config = format!(
-        "lxc.rootfs.path = dir:{}\nlxc.uts.name = bench\nlxc.net.0.type = empty\nlxc.tty.max = 4\nlxc.pty.max = 1024\n\
-         lxc.mount.auto = proc:mixed sys:ro\nlxc.apparmor.profile = unconfined\n",
+        "lxc.rootfs.path = dir:{}\nlxc.uts.name = bench\nlxc.net.0.type = empty\n\
+         lxc.tty.max = 4\nlxc.pty.max = 1024\nlxc.mount.auto = proc:mixed sys:ro\n\
+         lxc.apparmor.profile = unconfined\n",
         root.display()
     );
     fs::write(dir.join("bench/config"), config).map_err(|e| e.to_string())

@@ -67,7 +67,7 @@ pub(crate) const CATALOGUE: &[Package] = &[
     package(ServerOnly, "e2fsprogs", "mkfs.ext4"),
     package(ServerOnly, "iptables", "iptables"),
     package(ServerOnly, "firewalld", "firewall-cmd"),
-    package(ServerOnly, "openssh-client openssh-clients", "ssh scp"),
+    package(ServerOnly, "openssh-client openssh-clients openssh ssh", "ssh scp"),
     package(Host, "coreutils", "ls cat cp"),
     package(Host, "util-linux", "mount umount"),
     package(Host, "procps procps-ng", "ps top"),

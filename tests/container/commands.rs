@@ -53,11 +53,11 @@ fn autostart_follows_the_order_and_runs_the_hooks() {
         await 'lxc-start c1; lxc-stop -k c1; grep -q "c1.*STOPPED" changes'
         grep STOPPED changes | grep -m 1 c1
         echo 'lxc.hook.pre-start = false' >> /var/lib/lxc/c1/config; lxc-start -n c1; echo $?
-        lxc-clone c1 c3; echo $?"#;
+        lxc-checkpoint -n c1; echo $?"#;
     let expected = "c2 0\nc1 0\ngrouped 0\nc1 c2\nContainer\nc1\nc2\n\
                     c2 lxc pre-start\nc2 lxc start-host\nc2 lxc post-stop\n\
                     'c1' changed state to [STOPPED]\n1\n3\n";
-    check_as(Who::User, script, expected, &["`lxc.hook.pre-start = false` failed", "lxc-copy"]);
+    check_as(Who::User, script, expected, &["`lxc.hook.pre-start = false` failed", "lxc-freeze"]);
 }
 
 #[test]

@@ -42,8 +42,9 @@ fn clones_share_the_base_and_keep_their_changes_apart() {
 fn a_container_is_renamed_and_an_ephemeral_clone_disappears() {
     let script = "
         make c1; lxc-copy -n c1 -N c2 -R; lxc-copy -q -n c2 -e; lxc-ls; on c2_1 hostname
-        lxc-stop -k -n c2_1; ls /var/lib/lxc; lxc-start -n c2; on c2 hostname";
-    check(script, "c2 c2_1\nc2_1\nc2\nc2\n", &[]);
+        lxc-stop -k -n c2_1; ls /var/lib/lxc; lxc-start -n c2; on c2 hostname
+        lxc-clone -s -B aufs c2 c3; lxc-start-ephemeral -d -o c3 -n c4 > /dev/null; on c4 hostname";
+    check(script, "c2 c2_1\nc2_1\nc2\nc2\nc4\n", &[]);
 }
 
 #[test]
@@ -53,7 +54,8 @@ fn snapshots_are_listed_restored_and_removed() {
         put() { lxc-execute -n $1 -- sh -c \"echo $2 > /file\"; }
         for c in thin c1; do
             put $c one; lxc-snapshot -n $c -c comment; put $c two
-            lxc-snapshot -n $c -r snap0 -N $c-back; lxc-execute -n $c-back -- cat /file /etc/hostname
+            lxc-snapshot -n $c -r snap0 -N $c-back
+            lxc-execute -n $c-back -- cat /file /etc/hostname
             lxc-snapshot -n $c -r snap0; lxc-execute -n $c -- cat /file
             lxc-snapshot -n $c -L -C | cut -d ' ' -f 1
             lxc-destroy -n $c; lxc-snapshot -n $c -d snap0; lxc-snapshot -n $c -L
@@ -81,7 +83,8 @@ fn an_image_becomes_a_union_of_its_layers() {
         tar -C image -cf image.tar .
         lxc-create -q -t oci -n web1 -- --url oci:$PWD/image:1
         lxc-create -q -t oci -n web2 -- image.tar
-        lxc-create -q -t local -n flat -- --fstree image/a/layer.tar; ls /var/lib/lxc/flat/rootfs/etc
+        lxc-create -q -t local -n flat -- --fstree image/a/layer.tar
+        ls /var/lib/lxc/flat/rootfs/etc
         lxc-start -n web1; lxc-start -n web2; await 'test -e /var/lib/lxc/web1/writable/ran'
         on web2 'echo own > /etc/kept'; on web1 'ls /etc; cat /etc/kept; echo $COLOUR; hostname'
         ls /var/lib/lxc/.layers | grep -c -e $(sha256sum < image/a/layer.tar | cut -c -64)

@@ -6,8 +6,9 @@ use super::{check, check_as};
 #[test]
 fn a_server_reports_a_package_as_installed_only_if_its_command_exists() {
     let script = r#"
-        for pair in xfsprogs:mkfs.xfs bridge-utils:brctl debootstrap:debootstrap net-tools:ifconfig \
-            uidmap:newuidmap lxc:lxc-start inotify-tools:inotifywait glusterfs-server:gluster; do
+        for pair in xfsprogs:mkfs.xfs bridge-utils:brctl debootstrap:debootstrap \
+            net-tools:ifconfig uidmap:newuidmap lxc:lxc-start inotify-tools:inotifywait \
+            glusterfs-server:gluster; do
             apt-get install -y ${pair%:*} > /dev/null; installed=$?
             PATH=$PATH:/usr/sbin:/sbin command -v ${pair#*:} > /dev/null; exists=$?
             test $((installed == 0)) = $((exists == 0)) || echo "untrue: $pair"
@@ -39,8 +40,8 @@ fn a_container_gets_a_program_from_the_host_and_can_remove_it() {
     let script = r#"
         lxc-create -q -t debian -n c1; lxc-start -n c1
         on c1 'apt-get update > /dev/null && apt-get install -y getconf > /dev/null
-               getconf LONG_BIT; apt remove getconf > /dev/null; ls /usr/bin/getconf; apt install lxc
-               /usr/bin/dpkg -s attr > /dev/null; echo $?'"#;
+               getconf LONG_BIT; apt remove getconf > /dev/null; ls /usr/bin/getconf
+               apt install lxc; /usr/bin/dpkg -s attr > /dev/null; echo $?'"#;
     check(script, "64\n1\n", &["only on a server"]);
 }
 

@@ -59,13 +59,36 @@ struct Connection {
     terminal: Option<usize>,
 }
 
-/// The result of the last inspection.
+/// What was last reported, and when it was checked.
 #[derive(Default)]
 struct Reported {
+    room: Room,
+    room_check: Check,
+    details: Details,
+    details_check: Check,
+}
+
+/// The time of a check, and the world's processes at that time.
+#[derive(Default)]
+struct Check {
     at: Option<Instant>,
     world_pids: Vec<i32>,
-    room: Room,
-    details: Details,
+}
+
+impl Check {
+    fn is_older_than(&self, age: Duration) -> bool {
+        self.at.is_none_or(|at| at.elapsed() >= age)
+    }
+
+    /// Returns true, and records the time, if the check is due. Any change takes a process, so
+    /// little can have changed while the world's processes stay the same.
+    fn begin(&mut self, world_pids: &[i32]) -> bool {
+        let is_due = self.world_pids != world_pids || self.is_older_than(IDLE_INTERVAL);
+        if is_due {
+            *self = Self { at: Some(Instant::now()), world_pids: world_pids.into() };
+        }
+        is_due
+    }
 }
 
 /// The descriptors that are ready.
@@ -141,32 +164,34 @@ impl Monitor {
         self.report(ContainerEvent::State { state: state.word().into(), pid });
     }
 
-    /// Reports changes of the container's mounts and processes. Mounting something takes a
-    /// process, so little can have changed while the world's processes stay the same.
+    /// Reports changes of the container's mounts and processes. Listing the processes costs more,
+    /// so it is not repeated for every request.
     fn inspect(&mut self, launch: &Launch) {
         if !self.reporter.is_watched() {
             return;
         }
-        let world_pids = inspect::everybody();
-        let is_recent = self.reported.at.is_some_and(|at| at.elapsed() < IDLE_INTERVAL);
-        if is_recent && world_pids == self.reported.world_pids {
-            return;
+        let pids = inspect::everybody();
+        if self.reported.room_check.begin(&pids) {
+            let room = inspect::room(launch, &self.running);
+            if room != std::mem::replace(&mut self.reported.room, room.clone()) {
+                self.report(ContainerEvent::Room(room));
+            }
         }
-        let room = inspect::room(launch, &self.running);
-        let details = inspect::details(&launch.spec, self.status.pid);
-        if room != self.reported.room {
-            self.report(ContainerEvent::Room(room.clone()));
+        let check = &mut self.reported.details_check;
+        if check.is_older_than(POLL_INTERVAL) && check.begin(&pids) {
+            let details = inspect::details(&launch.spec, self.status.pid);
+            if details != std::mem::replace(&mut self.reported.details, details.clone()) {
+                self.report(ContainerEvent::Inspected(details));
+            }
         }
-        if details != self.reported.details {
-            self.report(ContainerEvent::Inspected(details.clone()));
-        }
-        self.reported = Reported { at: Some(Instant::now()), world_pids, room, details };
     }
 
     /// Waits for activity and handles it. Returns true when init has ended.
     fn serve_once(&mut self, launch: &Launch) -> io::Result<bool> {
         let ready = self.wait()?;
         ready.terminals.iter().for_each(|number| self.consoles.drain(*number));
+        // A busy console or a new connection, whose request follows, is no reason to inspect.
+        let is_quiet = ready.terminals.is_empty() && !ready.listener;
         if ready.init {
             // The console's last output still has to reach its log.
             return Ok(ready.terminals.is_empty());
@@ -180,8 +205,7 @@ impl Monitor {
         if let Some(listener) = self.running.packages.take_if(|_| ready.packages) {
             std::thread::spawn(move || host_programs::serve(&listener));
         }
-        let is_due = self.reported.at.is_none_or(|at| at.elapsed() >= POLL_INTERVAL);
-        if ready.terminals.is_empty() || is_due {
+        if is_quiet || self.reported.room_check.is_older_than(POLL_INTERVAL) {
             self.inspect(launch);
         }
         Ok(false)

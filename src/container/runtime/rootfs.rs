@@ -11,7 +11,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat2};
+use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
 
 use super::super::image::{EXTRA, Host, Item, Recipe, TOOLS};
@@ -179,14 +179,15 @@ fn copy_attributes(from: &fs::File, to: &fs::File) {
 
 /// Changes the host name in `/etc/hostname` and `/etc/hosts` of a copied root file system.
 ///
-/// `layers` are the root's directories, with the writable one first. Paths are resolved inside
-/// them, so a symbolic link in an image cannot redirect the write.
+/// `layers` are the root's directories, with the writable one first. Symbolic links are not
+/// followed, so an image cannot redirect the write to a file of the world.
 pub(crate) fn rename_host(layers: &[&str], old: &str, new: &str) {
     let open = |root: &str, path: &str, flags: OFlag| {
-        let mode = if flags.contains(OFlag::O_CREAT) { 0o644 } else { 0 };
-        let how = OpenHow::new().flags(flags | OFlag::O_CLOEXEC | OFlag::O_NONBLOCK);
-        let how = how.mode(Mode::from_bits_truncate(mode)).resolve(ResolveFlag::RESOLVE_IN_ROOT);
-        openat2(fs::File::open(root).ok()?, path, how).ok().map(fs::File::from)
+        let flags = flags | OFlag::O_CLOEXEC | OFlag::O_NONBLOCK | OFlag::O_NOFOLLOW;
+        let etc = Path::new(root).join("etc").symlink_metadata();
+        etc.ok().filter(fs::Metadata::is_dir)?;
+        let mode = Mode::from_bits_truncate(0o644);
+        nix::fcntl::open(&Path::new(root).join(path), flags, mode).ok().map(fs::File::from)
     };
     let read = |root: &&str, path| {
         io::read_to_string(open(root, path, OFlag::O_RDONLY)?.take(1 << 20)).ok()

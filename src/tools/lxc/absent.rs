@@ -9,9 +9,7 @@ use crate::tools::args::own_name;
 /// Each command with the id of its message.
 const ABSENT: &[(&str, &str)] = &[
     ("lxc-checkpoint", "container-absent-checkpoint"),
-    ("lxc-clone", "container-absent-clone"),
     ("lxc-device", "container-absent-device"),
-    ("lxc-start-ephemeral", "container-absent-ephemeral"),
     ("lxc-unshare", "container-absent-unshare"),
     ("lxc-update-config", "container-absent-update-config"),
     ("lxc-usernsexec", "container-absent-usernsexec"),

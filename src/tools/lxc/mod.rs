@@ -13,6 +13,7 @@ mod console;
 pub mod copy;
 pub mod create;
 mod host_info;
+mod legacy;
 pub mod ls;
 mod monitor;
 mod pattern;
@@ -29,6 +30,7 @@ pub(super) const TOOLS: &[(&str, super::Verb)] = &[
     ("lxc-autostart", autostart::autostart),
     ("lxc-cgroup", cgroup::cgroup),
     ("lxc-checkconfig", host_info::checkconfig),
+    ("lxc-clone", legacy::clone),
     ("lxc-config", host_info::config),
     ("lxc-console", console::console),
     ("lxc-copy", copy::copy),
@@ -41,6 +43,7 @@ pub(super) const TOOLS: &[(&str, super::Verb)] = &[
     ("lxc-monitor", monitor::monitor),
     ("lxc-snapshot", snapshot::snapshot),
     ("lxc-start", start::start),
+    ("lxc-start-ephemeral", legacy::start_ephemeral),
     ("lxc-stop", stop::stop),
     ("lxc-top", ls::top),
     ("lxc-unfreeze", stop::unfreeze),

@@ -39,6 +39,9 @@ impl Installer {
         if !packages::is_name(name) {
             return Availability::Missing(Message::new("package-not-on-host"));
         }
+        if name == "openssh-server" && !exists("sshd") {
+            return Availability::Missing(Message::new("package-no-sshd"));
+        }
         let known = packages::find(name);
         let origin = known.map_or(Origin::Host, |package| package.origin);
         let commands: Vec<String> = match known {
