@@ -201,7 +201,7 @@ impl Spec {
     /// Applies a key whose last part is a free name, such as `prlimit.nofile`.
     fn apply_family(&mut self, key: &str, value: &str) -> Result<bool, Message> {
         match key.split_once('.').unwrap_or((key, "")) {
-            // A container has a fixed set of device nodes, so device rules have nothing to restrict.
+            // A container has a fixed set of devices, so device rules have nothing to restrict.
             ("cgroup" | "cgroup2", file) if file.starts_with("devices.") => {}
             ("cgroup", file) if file.starts_with("dir") || file == "relative" => return Ok(false),
             ("cgroup" | "cgroup2", file) => self.cgroup.push((file.into(), value.into())),

@@ -93,9 +93,9 @@ impl Container {
                 }
             }
             ContainerEvent::State { state, pid } => self.state(state, *pid),
-            ContainerEvent::Room(room) => {
-                self.rootfs.clone_from(&room.rootfs);
-                self.room = Some(room.clone());
+            ContainerEvent::Room(mounts) => {
+                self.rootfs.clone_from(&mounts.rootfs);
+                self.room = Some(mounts.clone());
             }
             ContainerEvent::Inspected(details) => self.details = details.clone(),
             ContainerEvent::Attached { pid, command } => {

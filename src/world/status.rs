@@ -53,9 +53,9 @@ impl World {
     }
 
     fn container_status(&self, name: &str, container: &Container) -> Value {
-        let room = container.room.clone().unwrap_or_default();
+        let root = container.room.clone().unwrap_or_default();
         let details = &container.details;
-        let branches = self.branches_below(&room).iter();
+        let branches = self.branches_below(&root).iter();
         let branches = branches.map(|branch| format!("{}={}", branch.path, branch.permission));
         let layers: Vec<String> = branches.chain(details.layers.iter().cloned()).collect();
         let own = container.wrote.as_ref().map(
@@ -64,8 +64,8 @@ impl World {
         json!({
             "name": name, "state": container.state,
             "pid": (container.pid > 0).then_some(container.pid), "template": container.template,
-            "rootfs": container.rootfs, "fstype": room.fstype, "layers": layers, "own": own,
-            "mounts": room.mounts, "addresses": details.addresses,
+            "rootfs": container.rootfs, "fstype": root.fstype, "layers": layers, "own": own,
+            "mounts": root.mounts, "addresses": details.addresses,
             "namespaces": details.namespaces, "processes": details.processes,
             "attached": container.attached, "starts": container.starts,
         })

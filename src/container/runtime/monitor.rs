@@ -62,8 +62,8 @@ struct Connection {
 /// What was last reported, and when it was checked.
 #[derive(Default)]
 struct Reported {
-    room: Room,
-    room_check: Check,
+    mounts: Room,
+    mounts_check: Check,
     details: Details,
     details_check: Check,
 }
@@ -171,10 +171,10 @@ impl Monitor {
             return;
         }
         let pids = inspect::everybody();
-        if self.reported.room_check.begin(&pids) {
-            let room = inspect::room(launch, &self.running);
-            if room != std::mem::replace(&mut self.reported.room, room.clone()) {
-                self.report(ContainerEvent::Room(room));
+        if self.reported.mounts_check.begin(&pids) {
+            let mounts = inspect::room(launch, &self.running);
+            if mounts != std::mem::replace(&mut self.reported.mounts, mounts.clone()) {
+                self.report(ContainerEvent::Room(mounts));
             }
         }
         let check = &mut self.reported.details_check;
@@ -190,7 +190,7 @@ impl Monitor {
     fn serve_once(&mut self, launch: &Launch) -> io::Result<bool> {
         let ready = self.wait()?;
         ready.terminals.iter().for_each(|number| self.consoles.drain(*number));
-        // A busy console or a new connection, whose request follows, is no reason to inspect.
+        // Console output and a new connection, whose request follows, must not be delayed.
         let is_quiet = ready.terminals.is_empty() && !ready.listener;
         if ready.init {
             // The console's last output still has to reach its log.
@@ -205,7 +205,7 @@ impl Monitor {
         if let Some(listener) = self.running.packages.take_if(|_| ready.packages) {
             std::thread::spawn(move || host_programs::serve(&listener));
         }
-        if is_quiet || self.reported.room_check.is_older_than(POLL_INTERVAL) {
+        if is_quiet || self.reported.mounts_check.is_older_than(POLL_INTERVAL) {
             self.inspect(launch);
         }
         Ok(false)

@@ -191,7 +191,7 @@ pub(crate) fn default_config() -> Result<String, Error> {
     let path = Path::new(DEFAULT_CONFIG_PATH);
     let text = match read_text(path) {
         Err(error) if error.is_not_found() => {
-            // The file is only for the user to read and edit, so a read-only /etc is no obstacle.
+            // The file is only for the user to read and edit, so failing to write it is harmless.
             let _ = path.parent().map(fs::create_dir_all);
             let _ = fs::write(path, DEFAULT_CONFIG);
             DEFAULT_CONFIG.into()

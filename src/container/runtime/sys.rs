@@ -70,7 +70,7 @@ pub(super) fn drop_more_capabilities(more: u64) -> Result<()> {
         // SAFETY: the call takes no pointers.
         match Errno::result(unsafe { libc::prctl(libc::PR_CAPBSET_DROP, number as libc::c_ulong) })
         {
-            Err(Errno::EINVAL) => break, // the kernel has no capability with this or a higher number
+            Err(Errno::EINVAL) => break, // beyond the last capability of this kernel
             result => drop(result?),
         }
     }
