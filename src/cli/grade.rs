@@ -1,48 +1,72 @@
-//! `terrarium grade`: marks for a pile of hand-ins.
+//! `terrarium grade`: grades a class's submissions.
+
+mod inputs;
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
-use std::io::{IsTerminal, Read};
+use std::io::IsTerminal;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::sync::Arc;
+use std::sync::{Arc, mpsc};
 
 use clap::Parser;
+use parking_lot::Mutex;
 
-use super::fail;
+use self::inputs::Input;
 use super::find::find_lab;
-use crate::i18n::Texts;
+use super::report::failure::{Failure, INVALID_LAB, USAGE, warn};
+use super::report::syllabus::Syllabus;
+use crate::files::{FileError, Problem, read_limited, write_atomically};
+use crate::i18n::{Message, Texts};
 use crate::lab::{Course, Lab};
-use crate::report::copied_work::compare;
+use crate::report::copied_work::{compare, drop_companions};
+use crate::report::course_file::CourseFile;
 use crate::report::grade::{Grade, grade, none_joined, unreadable};
-use crate::report::grade_formats;
-use crate::report::hand_in::is_litter;
+use crate::report::hand_in::FILE_LIMIT;
+use crate::report::points::rounded;
+use crate::report::roster::Roster;
+use crate::report::{grade_formats, gradebook, overview};
 use crate::tools::output::texts;
 
-/// A file that is larger is no hand-in, in bytes.
-const MOST: u64 = 16 << 20;
-
-/// Mark hand-ins.
+/// Grade submissions.
 #[derive(Parser)]
 #[command(name = "terrarium grade")]
 pub(super) struct Args {
-    /// The course's key.
-    #[arg(long, value_name = "KEY")]
+    /// The course file (.yaml) or the course key.
+    #[arg(long, value_name = "FILE|KEY")]
     course: String,
-    /// A table for a spreadsheet: UTF-8, one row a student, the same headings in every language.
+    /// The class list (CSV or Excel); adds a row for each student who submitted nothing.
+    #[arg(long, value_name = "FILE", conflicts_with = "gradescope")]
+    roster: Option<PathBuf>,
+    /// Print CSV in UTF-8, with one row for each student and English headings.
     #[arg(long, group = "form")]
     csv: bool,
-    /// Gradescope's results.json, of one hand-in.
+    /// Print CSV for Canvas's gradebook import.
+    #[arg(long, group = "form")]
+    canvas: bool,
+    /// Print CSV for Moodle's gradebook import.
+    #[arg(long, group = "form")]
+    moodle: bool,
+    /// Print Gradescope's results.json for one submission.
     #[arg(long, group = "form")]
     gradescope: bool,
-    /// JUnit's XML.
+    /// Print JUnit XML.
     #[arg(long, group = "form")]
     junit: bool,
-    /// Mark this lab alone; may be given for each lab that was set.
+    /// Also write an Excel workbook, in which student numbers stay text.
+    #[arg(long, value_name = "FILE")]
+    xlsx: Option<PathBuf>,
+    /// Also write an HTML page of the steps and questions that the class found hardest.
+    #[arg(long, value_name = "FILE")]
+    overview: Option<PathBuf>,
+    /// Replace the --xlsx or --overview file if it exists.
+    #[arg(long)]
+    force: bool,
+    /// Grade only this lab; repeat the option for each lab that was assigned.
     #[arg(long, value_name = "LAB")]
     lab: Vec<String>,
-    /// The hand-ins, or a folder of them.
+    /// Submissions, folders of them, or zip files downloaded from Moodle or Canvas.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 }
@@ -50,50 +74,76 @@ pub(super) struct Args {
 pub fn main(args: &[OsString]) -> ExitCode {
     let args = super::parse::<Args>("terrarium grade", args);
     let texts = texts();
-    match marks(&args, texts) {
-        Ok(marks) => super::say(&marks),
-        Err((why, code)) => {
-            // A platform shows a result, and no exit status.
+    match run(&args, texts) {
+        Ok(output) => super::say(&output),
+        Err(failure) => {
+            // Gradescope shows the result and ignores the exit status.
             if args.gradescope {
-                super::say(&grade_formats::gradescope(&unreadable("", &why), texts));
+                let grade = unreadable("", &failure.why.render(texts));
+                super::say(&grade_formats::gradescope(&grade, texts));
             }
-            return fail("grade", &why, code);
+            return failure.report("grade");
         }
     }
     ExitCode::SUCCESS
 }
 
-/// What is written, or why nothing can be marked and the exit status for that.
-fn marks(args: &Args, texts: &Texts) -> Result<String, (String, u8)> {
+/// Grades the submissions, writes the requested files and returns the text to print.
+fn run(args: &Args, texts: &Texts) -> Result<String, Failure> {
+    let usage = |why| Failure::new(why, USAGE);
     if let Some(missing) = args.files.iter().find(|file| !file.exists()) {
-        return Err((format!("{}: {}", missing.display(), texts.get("grade-missing")), 2));
+        return Err(usage(Message::new("grade-missing").with("path", missing.display())));
     }
-    let files: BTreeSet<_> = args.files.iter().cloned().flat_map(all_in).collect();
-    if args.gradescope && files.len() != 1 {
-        return Err((texts.get("grade-one"), 2));
+    check_outputs(args).map_err(usage)?;
+    let syllabus = match CourseFile::is_file_name(&args.course) {
+        true => Syllabus::of_file(Path::new(&args.course))?,
+        false => Syllabus::of_environment()?,
+    };
+    // With one of its labs missing, a course would give different grades.
+    if !syllabus.known.broken.is_empty() {
+        return Err(Failure::verbatim(syllabus.known.broken.join("\n"), INVALID_LAB));
     }
-    let mut course = Course::of_environment().map_err(|bad| (bad.to_string(), 4))?;
-    // Without one of its labs a course would give other marks.
-    if !course.broken.is_empty() {
-        return Err((course.broken.join("\n"), 4));
+    let key = syllabus.file.as_ref().map_or(&args.course, |file| &file.key);
+    let roster = args.roster.as_deref().map(Roster::read).transpose().map_err(usage)?;
+    roster.iter().flat_map(|roster| &roster.notices).for_each(warn);
+    let mut course = chosen_labs(args, &syllabus)?;
+
+    let course_file = syllabus.file.as_ref().map(|_| Path::new(&args.course));
+    let others = [args.roster.as_deref(), args.xlsx.as_deref(), course_file].into_iter().flatten();
+    let files = inputs::list(&args.files, &others.collect::<Vec<_>>());
+    let mut grades = grade_all(&files, &course, key, texts);
+    drop_companions(&mut grades);
+    if args.gradescope && grades.len() != 1 {
+        return Err(usage(Message::new("grade-one")));
     }
-    let set =
-        args.lab.iter().map(|said| find_lab(&course, said).cloned()).collect::<Result<Vec<_>, _>>();
-    let set = set.map_err(|why| (why, 2))?;
-    course.labs.retain(|lab| set.is_empty() || set.contains(lab));
-    let mut grades = grade_all(&files, &course, &args.course, texts);
-    // With a wrong key nobody's values are their own, and the honest look like who copied.
+    // With a wrong key no student's values match, and honest work would be flagged.
     if none_joined(&grades) {
-        return Err((texts.with("grade-key", &[("key", args.course.as_str().into())]), 2));
+        return Err(usage(Message::new("grade-key").with("key", key)));
     }
-    // What nobody handed in anything of was not set; of one alone nobody can tell.
-    let is_set = |lab: &Arc<Lab>| grades.iter().any(|grade| grade.has(&lab.id));
-    if args.lab.is_empty() && grades.len() > 1 && course.labs.iter().any(is_set) {
-        course.labs.retain(is_set);
+    // A lab that no student submitted was not assigned. A single submission cannot show that.
+    let was_assigned = |lab: &Arc<Lab>| grades.iter().any(|grade| grade.has(&lab.id));
+    let is_unspecified = args.lab.is_empty() && syllabus.file.is_none();
+    if is_unspecified && grades.len() > 1 && course.labs.iter().any(was_assigned) {
+        course.labs.retain(was_assigned);
     }
-    compare(&mut grades, &course, &args.course);
+    for grade in &mut grades {
+        grade.flag_unknown_labs(&syllabus.known);
+        grade.weigh(&course, &syllabus.weights);
+    }
+    compare(&mut grades, &course, key);
+    roster.iter().for_each(|roster| roster.complete(&mut grades));
+    let weight =
+        |lab: &Arc<Lab>| syllabus.weights.get(&lab.id).copied().unwrap_or(lab.points().into());
+    let out_of = rounded(course.labs.iter().map(weight).sum());
+    grades.iter_mut().for_each(|grade| grade.out_of = out_of);
+
+    write_files(args, &grades, &course, texts)?;
+    let assignment = syllabus.file.as_ref().map(|file| &*file.cover.assignment);
+    let assignment = assignment.filter(|name| !name.is_empty()).unwrap_or("Terrarium");
     Ok(match &grades[..] {
         _ if args.csv => grade_formats::csv(&grades, &course, texts),
+        _ if args.canvas => export(gradebook::canvas(&grades, roster.as_ref(), assignment, out_of)),
+        _ if args.moodle => export(gradebook::moodle(&grades, roster.as_ref(), assignment)),
         [grade, ..] if args.gradescope => grade_formats::gradescope(grade, texts),
         _ if args.junit => grade_formats::junit(&grades, texts),
         _ if std::io::stdout().is_terminal() => {
@@ -105,42 +155,111 @@ fn marks(args: &Args, texts: &Texts) -> Result<String, (String, u8)> {
     })
 }
 
-/// A file, or those of a folder by name, and of the folders in it: some platforms give each student one.
-fn all_in(path: PathBuf) -> Vec<PathBuf> {
-    let Ok(folder) = std::fs::read_dir(&path) else { return vec![path] };
-    let is_real = |entry: &std::fs::DirEntry| {
-        entry.file_type().is_ok_and(|kind| kind.is_file() || kind.is_dir())
-            && !is_litter(&entry.file_name().to_string_lossy())
+/// Returns the labs named with `--lab`, or else all that count.
+fn chosen_labs(args: &Args, syllabus: &Syllabus) -> Result<Course, Failure> {
+    if args.lab.is_empty() {
+        return Ok(syllabus.select(|lab| syllabus.counts(lab)));
+    }
+    // A word that identifies one of the labs that count may also appear in other labs' titles.
+    let counted = syllabus.select(|lab| syllabus.counts(lab));
+    let find = |name: &String| {
+        let exact = syllabus.known.lab(name).ok_or(());
+        let lab = exact
+            .or_else(|()| find_lab(&counted, name))
+            .or_else(|_| find_lab(&syllabus.known, name));
+        lab.map(|lab| lab.id.clone()).map_err(|why| Failure::verbatim(why, USAGE))
     };
-    folder.flatten().filter(is_real).flat_map(|entry| all_in(entry.path())).collect()
+    let ids = args.lab.iter().map(find).collect::<Result<Vec<_>, _>>()?;
+    Ok(syllabus.select(|lab| ids.iter().any(|id| id == lab)))
 }
 
-/// Marks every file; a broken one is a grade that says so.
-fn grade_all(files: &BTreeSet<PathBuf>, course: &Course, key: &str, texts: &Texts) -> Vec<Grade> {
-    let bar = std::io::stderr().is_terminal() && files.len() > 20;
-    let silent = std::panic::take_hook();
-    std::panic::set_hook(Box::new(|_| {}));
-    let mark = |(nth, file): (usize, &PathBuf)| {
-        if bar {
-            eprint!("\r{nth} / {} \r", files.len());
-        }
-        one(file, course, key, texts)
+/// Refuses to replace a file that may hold the teacher's own work.
+fn check_outputs(args: &Args) -> Result<(), Message> {
+    let is_overview = |path: &&PathBuf| {
+        read_limited(path, FILE_LIMIT)
+            .is_ok_and(|old| String::from_utf8_lossy(&old).contains(overview::MARK))
     };
-    let grades = files.iter().enumerate().map(mark).collect();
-    std::panic::set_hook(silent);
+    let mut outputs =
+        args.xlsx.iter().chain(args.overview.iter().filter(|path| !is_overview(path)));
+    match outputs.find(|path| {
+        !args.force && path.metadata().is_ok_and(|old| old.len() > 0 || !old.is_file())
+    }) {
+        Some(path) => Err(Message::new("grade-exists").with("path", path.display())),
+        None => Ok(()),
+    }
+}
+
+fn write_files(
+    args: &Args,
+    grades: &[Grade],
+    course: &Course,
+    texts: &Texts,
+) -> Result<(), Failure> {
+    let write = |path: &Path, bytes: &[u8]| {
+        write_atomically(path, bytes).map_err(|error| FileError::new(path, Problem::Io(error)))?;
+        warn(&Message::new("grade-written").with("path", path.display()));
+        Ok::<(), Failure>(())
+    };
+    if let Some(path) = &args.xlsx {
+        write(
+            path,
+            &gradebook::xlsx(grades, course, texts).map_err(|why| Failure::verbatim(why, 1))?,
+        )?;
+    }
+    if let Some(path) = &args.overview {
+        write(path, overview::overview(grades, course, texts).as_bytes())?;
+    }
+    Ok(())
+}
+
+/// Names the submissions that an export omits, and returns its text.
+fn export(export: gradebook::Export<'_>) -> String {
+    for grade in export.left_out {
+        let who = crate::report::one_line(&format!("{} ({})", grade.who(), grade.file));
+        warn(&Message::new("grade-left-out").with("who", who.trim()));
+    }
+    export.csv
+}
+
+/// Grades every file on all cores. An unreadable file gets a grade that says so.
+fn grade_all(files: &BTreeSet<PathBuf>, course: &Course, key: &str, texts: &Texts) -> Vec<Grade> {
+    let workers = std::thread::available_parallelism().map_or(1, |cores| cores.get().min(8));
+    // The bound keeps only a few files in memory at a time.
+    let (sender, receiver) = mpsc::sync_channel::<Input>(workers);
+    let (receiver, grades) = (Mutex::new(receiver), Mutex::new(Vec::new()));
+    let shows_progress = std::io::stderr().is_terminal();
+    let next = || receiver.lock().recv().ok();
+    // Forged evidence can make a check panic. That is reported in the grade, not on the terminal.
+    let panic_hook = std::panic::take_hook();
+    std::panic::set_hook(Box::new(|_| {}));
+    std::thread::scope(|scope| {
+        for _ in 0..workers {
+            scope.spawn(|| {
+                while let Some(input) = next() {
+                    let grade = grade_one(input, course, key, texts);
+                    let mut grades = grades.lock();
+                    grades.push(grade);
+                    if shows_progress && grades.len() > 20 {
+                        eprint!("\r{} \r", grades.len());
+                    }
+                }
+            });
+        }
+        for file in files {
+            inputs::read(file, &mut |input| drop(sender.send(input)));
+        }
+        drop(sender);
+    });
+    std::panic::set_hook(panic_hook);
+    let mut grades = grades.into_inner();
+    grades.sort_by_cached_key(|grade| PathBuf::from(&grade.file));
     grades
 }
 
-fn one(path: &Path, course: &Course, key: &str, texts: &Texts) -> Grade {
-    let file = path.display().to_string();
-    let read = || -> std::io::Result<Vec<u8>> {
-        let mut bytes = Vec::new();
-        std::fs::File::open(path)?.take(MOST).read_to_end(&mut bytes)?;
-        Ok(bytes)
-    };
-    match read() {
-        Err(why) => unreadable(&file, &why.to_string()),
-        Ok(bytes) => catch_unwind(AssertUnwindSafe(|| grade(&file, &bytes, course, key, texts)))
-            .unwrap_or_else(|_| unreadable(&file, &texts.get("unreadable-world"))),
+fn grade_one(Input { name, contents }: Input, course: &Course, key: &str, texts: &Texts) -> Grade {
+    match contents {
+        Err(why) => unreadable(&name, &why.render(texts)),
+        Ok(bytes) => catch_unwind(AssertUnwindSafe(|| grade(&name, &bytes, course, key, texts)))
+            .unwrap_or_else(|_| unreadable(&name, &texts.get("unreadable-world"))),
     }
 }

@@ -1,55 +1,61 @@
-//! Hand-ins laid beside one another: which are one student's, and who has somebody else's run.
+//! Compares submissions: merges the files of one student, and detects copied runs.
 //!
-//! A student is a number, wherever the files lie. A copy is a run that stands under another number too: two runs of real
-//! machines never have the same rhythm. Whose it is its names and values tell, which come from a number.
+//! A student is identified by number, whatever the file's path. A copy is a run that also appears
+//! under another number: two real runs never have the same timing. The run's names and values,
+//! which derive from a student number, show whose it is.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::grade::{Doubt, Grade};
 use super::hand_in::HandIn;
+use crate::files::typed::identifier;
 use crate::lab::Course;
-use crate::lab::progress::seed_of;
+use crate::lab::progress::{possible_seeds, seed_of, tidy_number};
 
-/// Two of one school differ in so many last digits of their numbers.
+/// The number of trailing digits in which the student numbers of one school are assumed to differ.
 const DIGITS: usize = 5;
-/// In so many groups that differ in the others somebody is looked for.
+/// The largest number of distinct prefixes that are searched for the owner of a seed.
 const GROUPS: usize = 20;
 
-/// A passage that is longer, in characters, is not written twice by chance; of a long one so many are compared.
-const WORDS: std::ops::Range<usize> = 30..300;
+/// A passage longer than `start` characters is not written twice by coincidence. Only its first
+/// `end` characters are compared.
+const PASSAGE: std::ops::Range<usize> = 30..300;
 
-/// Lays hand-ins beside one another; each student's own stays, and no archive whose files are here.
+/// Compares the grades and leaves one row for each student. Drops archives whose files are also
+/// present unpacked.
 pub fn compare(grades: &mut Vec<Grade>, course: &Course, key: &str) {
     let files: BTreeSet<_> = grades.iter().map(|grade| grade.checksum).collect();
     grades.retain(|grade| {
         grade.holds.is_empty() || !grade.holds.iter().all(|held| files.contains(held))
     });
+    drop_companions(grades);
     name_unreadable(grades);
-    find_others(grades, key);
-    find_words(grades);
-    keep_own(grades);
+    find_foreign_runs(grades, key);
+    find_shared_passages(grades);
+    keep_one_per_student(grades);
     for grade in grades {
         grade.steps.retain(|step| course.lab(&step.lab).is_some());
         grade.out_of = course.labs.iter().map(|lab| f64::from(lab.points())).sum();
         grade.to_explain = HandIn::default().explained(course).1;
         grade.doubts.sort();
         grade.doubts.dedup();
-        // Points that may be somebody else's are not for an import.
+        // Points that may belong to someone else must not reach a gradebook.
         if grade.is_open() {
-            grade.if_own = grade.points.take();
+            let is_unknown = |doubt: &Doubt| matches!(doubt, Doubt::UnknownLab { .. });
+            grade.if_own = grade.points.take().filter(|_| !grade.doubts.iter().any(is_unknown));
             grade.steps.clear();
         }
     }
 }
 
-/// Who handed a file in, where a path says it: Moodle begins a student's folder with the name, Canvas the file, and two numbers
-/// follow.
-fn giver(file: &str) -> Option<&str> {
+/// Returns the uploader's name if the path contains it. Moodle starts the folder's name with it.
+/// Canvas starts the file's name with it, followed by two numbers.
+fn uploader(file: &str) -> Option<&str> {
     let mut parts = file.rsplit('/');
     let name = parts.next()?;
     if let Some(folder) = parts.find(|part| part.contains("_assignsubmission_")) {
-        // Who is marked without a name is one of these.
+        // Moodle uses this name for anonymous grading.
         return folder.split('_').next().filter(|name| *name != "Participant");
     }
     let mut words = name.split('_').filter(|word| *word != "LATE");
@@ -57,8 +63,9 @@ fn giver(file: &str) -> Option<&str> {
     (words.take(2).filter(|word| word.parse::<u64>().is_ok()).count() == 2).then_some(name)
 }
 
-/// Whether two names have no word in common. Of two scripts nobody can tell; a platform may leave out spaces and accents.
-fn is_another(a: &str, b: &str) -> bool {
+/// Returns true if two names have no word in common. Names in different scripts cannot be compared,
+/// and a platform may drop spaces and accents.
+fn are_different_names(a: &str, b: &str) -> bool {
     let [a, b] = [a, b].map(str::to_lowercase);
     let is_latin = |name: &str| name.contains(|c: char| c.is_ascii_alphabetic());
     let is_letter = |c: char| {
@@ -75,7 +82,32 @@ fn is_another(a: &str, b: &str) -> bool {
     !of_a.is_empty() && !of_b.is_empty() && !is_in(&of_a, &b) && !is_in(&of_b, &a)
 }
 
-/// Whose a file is that cannot be read: `submit` names it after the number.
+/// Returns true for the files that `submit` and `report` write beside the HTML file.
+pub(crate) fn is_companion(file: &str) -> bool {
+    [".docx", ".pdf", ".md"].iter().any(|extension| file.to_lowercase().ends_with(extension))
+}
+
+/// Drops the Word, PDF and Markdown copies that were uploaded together with a readable submission.
+pub(crate) fn drop_companions(grades: &mut Vec<Grade>) {
+    let owner = |file: &str| match uploader(file) {
+        Some(name) => format!("{}/{name}", file.rsplit_once('/').map_or("", |(folder, _)| folder)),
+        None => {
+            // `submit` adds ` (2)` instead of replacing a copy that was edited.
+            let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
+            stem.rsplit_once(" (")
+                .filter(|(_, rest)| !rest.contains('/'))
+                .map_or(stem, |it| it.0)
+                .to_owned()
+        }
+    };
+    let readable = grades.iter().filter(|grade| !grade.is_unreadable());
+    let owners: BTreeSet<_> = readable.map(|grade| owner(&grade.file)).collect();
+    grades.retain(|it| {
+        !(it.is_unreadable() && is_companion(&it.file) && owners.contains(&owner(&it.file)))
+    });
+}
+
+/// Guesses the owner of each unreadable file from its name, in which `submit` puts the number.
 fn name_unreadable(grades: &mut [Grade]) {
     let lengths: BTreeSet<_> = grades.iter().map(|grade| grade.number.len()).collect();
     let is_number =
@@ -84,62 +116,67 @@ fn name_unreadable(grades: &mut [Grade]) {
         let name = grade.file.rsplit('/').next().unwrap_or_default();
         grade.number =
             name.split(|c: char| !c.is_alphanumeric()).rfind(is_number).unwrap_or_default().into();
-        grade.name = giver(&grade.file).unwrap_or_default().into();
+        grade.id = identifier(&grade.number);
+        grade.name = uploader(&grade.file).unwrap_or_default().into();
     }
 }
 
-/// Who has a passage that stands in another's words too; both may have it from the same page.
-fn find_words(grades: &mut [Grade]) {
+/// Flags essays that share a passage with another student's. Both may be quoting the same source.
+fn find_shared_passages(grades: &mut [Grade]) {
     let passages = |grade: &Grade| -> Vec<String> {
         let one = |text: &str| {
-            text.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(WORDS.end).collect()
+            text.split_whitespace()
+                .collect::<Vec<_>>()
+                .join(" ")
+                .chars()
+                .take(PASSAGE.end)
+                .collect()
         };
         let all = grade.words.values().flat_map(|text| text.split("\n\n")).map(one);
-        all.filter(|passage: &String| passage.chars().count() > WORDS.start).collect()
+        all.filter(|passage: &String| passage.chars().count() > PASSAGE.start).collect()
     };
-    let all: Vec<_> = grades
-        .iter()
-        .map(|grade| (grade.number.clone(), grade.file.clone(), passages(grade)))
-        .collect();
-    for (grade, (number, _, own)) in grades.iter_mut().zip(&all) {
-        let others = all.iter().filter(|(other, ..)| other != number);
-        let mut shared =
-            others.flat_map(|(_, file, words)| words.iter().map(move |words| (words, file)));
-        let found = shared.find(|(words, _)| own.contains(words));
-        grade.doubts.extend(
-            found.map(|(words, file)| Doubt::Words { words: words.clone(), file: file.clone() }),
-        );
+    let all: Vec<_> = grades.iter().map(passages).collect();
+    let mut authors: HashMap<&str, Vec<usize>> = HashMap::new();
+    for (index, passages) in all.iter().enumerate() {
+        passages.iter().for_each(|passage| authors.entry(passage).or_default().push(index));
+    }
+    for (index, passages) in all.iter().enumerate() {
+        let shared = passages.iter().find_map(|passage| {
+            let is_other = |other: &&usize| grades[**other].id != grades[index].id;
+            let other = authors[&**passage].iter().find(is_other)?;
+            Some(Doubt::Words { words: passage.clone(), file: grades[*other].file.clone() })
+        });
+        grades[index].doubts.extend(shared);
     }
 }
 
-/// Whose the runs are that are not the student's own: of somebody who handed them in too, of another number, or from before the
-/// course.
-fn find_others(grades: &mut [Grade], key: &str) {
+/// Flags runs that are not the student's own: those that another student also submitted, those with
+/// another number's values, and those from before the student joined.
+fn find_foreign_runs(grades: &mut [Grade], key: &str) {
     let all = || {
         grades.iter().enumerate().flat_map(|(i, grade)| grade.runs.iter().map(move |run| (i, run)))
     };
     let mut holders: HashMap<u64, Vec<(bool, usize)>> = HashMap::new();
-    all().for_each(|(i, run)| holders.entry(run.rhythm).or_default().push((run.is_own, i)));
+    all().for_each(|(i, run)| holders.entry(run.timing).or_default().push((run.is_own, i)));
     let seeds = all().filter(|(_, run)| !run.is_own).map(|(_, run)| run.seed).collect();
     let numbers = numbers_of(&seeds, key, grades);
     let found = |grade: &Grade| {
         let (mut found, mut before) = (BTreeSet::new(), BTreeSet::new());
         for run in &grade.runs {
-            let others = holders[&run.rhythm]
-                .iter()
-                .filter(|(_, other)| grades[*other].number != grade.number);
+            let others =
+                holders[&run.timing].iter().filter(|(_, other)| grades[*other].id != grade.id);
             let other = others.max_by_key(|(is_own, other)| (*is_own, Reverse(*other)));
-            // A run with the values of one alone is that one's, whoever else has it.
+            // A run whose values belong to one student is that student's, whoever else has it.
             match (other.filter(|(is_own, _)| *is_own || !run.is_own), numbers.get(&run.seed)) {
                 (Some((_, other)), _) => {
-                    drop(found.insert(Doubt::Copied { from: grades[*other].file.clone() }))
+                    found.extend([Doubt::Copied { from: grades[*other].file.clone() }]);
                 }
                 _ if run.is_own => {}
-                (None, Some(of)) => drop(found.insert(Doubt::Seed { of: of.clone() })),
-                (None, None) => drop(before.insert(&*run.lab)),
+                (None, Some(of)) => found.extend([Doubt::Seed { of: of.clone() }]),
+                (None, None) => before.extend([&*run.lab]),
             }
         }
-        // Whose values a copy has is known with it.
+        // The flag for a copy already names the owner of its values.
         let is_copy = |doubt: &Doubt| matches!(doubt, Doubt::Copied { .. });
         if found.iter().any(is_copy) {
             found.retain(is_copy);
@@ -154,7 +191,8 @@ fn find_others(grades: &mut [Grade], key: &str) {
     grades.iter_mut().zip(found).for_each(|(grade, found)| grade.doubts.extend(found));
 }
 
-/// The numbers that these seeds were made from, as far as they are like those of the class: in all but the last digits.
+/// Finds the student numbers behind these seeds by trying every number that differs from one in the
+/// class only in its last digits.
 fn numbers_of(seeds: &BTreeSet<u64>, key: &str, class: &[Grade]) -> HashMap<u64, String> {
     let like = |grade: &Grade| {
         let (same, last) =
@@ -167,56 +205,74 @@ fn numbers_of(seeds: &BTreeSet<u64>, key: &str, class: &[Grade]) -> HashMap<u64,
         .iter()
         .take(GROUPS)
         .flat_map(|(same, n)| last(*n).map(move |last| format!("{same}{last:0n$}")));
-    let all = all.chain(class.iter().map(|grade| grade.number.clone()));
-    all.map(|number| (seed_of(key, &number), number))
-        .filter(|(seed, _)| seeds.contains(seed))
-        .collect()
+    // Earlier releases hashed the key as it was typed.
+    let keys = BTreeSet::from([key.to_lowercase(), identifier(key)]);
+    let mut found = HashMap::new();
+    for number in all {
+        let known =
+            keys.iter().map(|key| seed_of(key, &number)).filter(|seed| seeds.contains(seed));
+        found.extend(known.map(|seed| (seed, number.clone())));
+    }
+    for grade in class.iter().filter(|_| !seeds.is_empty()) {
+        let known =
+            possible_seeds(key, &grade.number).into_iter().filter(|seed| seeds.contains(seed));
+        found.extend(known.map(|seed| (seed, grade.number.clone())));
+    }
+    found
 }
 
-/// How surely the student handed it in, by what the platform calls who did.
-fn is_own(grade: &Grade) -> u8 {
-    match giver(&grade.file) {
-        Some(giver) if is_another(giver, &grade.name) => 0,
-        Some(giver) if giver == grade.name => 2,
+/// Rates from 0 to 2 how well the uploader's name matches the name in the submission.
+fn uploader_match(grade: &Grade) -> u8 {
+    match uploader(&grade.file) {
+        Some(uploader) if are_different_names(uploader, &grade.name) => 0,
+        Some(uploader) if uploader == grade.name => 2,
         _ => 1,
     }
 }
 
-/// Whether no other number than the student's is the file's name, as `submit` gives it.
+/// Returns false if the file is named after a different student number.
 fn is_named(grade: &Grade) -> bool {
     let name =
         grade.file.rsplit('/').next().and_then(|name| name.split('.').next()).unwrap_or_default();
     name == grade.number || !name.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Whether two files are one student's: of one folder, or with one number and name. Who has another name is somebody else.
-fn is_one(a: &Grade, b: &Grade) -> bool {
-    let is_of_one_giver = giver(&a.file).is_some_and(|by| giver(&b.file) == Some(by));
+/// Returns true if two files belong to one student: they have the same number, and the same
+/// uploader or name.
+fn is_same_student(a: &Grade, b: &Grade) -> bool {
+    if a.id.is_empty() || a.id != b.id {
+        return false;
+    }
+    let has_one_uploader = uploader(&a.file).is_some_and(|by| uploader(&b.file) == Some(by));
     let is_nameless = [a, b].iter().any(|of| of.is_unreadable() && of.name.is_empty());
-    let is_named_so = a.name == b.name && a.is_unreadable() == b.is_unreadable();
-    !a.number.is_empty() && a.number == b.number && (is_of_one_giver || is_nameless || is_named_so)
+    let has_same_name =
+        identifier(&a.name) == identifier(&b.name) && a.is_unreadable() == b.is_unreadable();
+    has_one_uploader || is_nameless || has_same_name
 }
 
-/// Of a student's files one counts: that from the student's own folder, or else the last, but none in which the page names somebody
-/// else. Who handed in nothing but another's work has a row too.
-fn keep_own(grades: &mut Vec<Grade>) {
+/// Keeps one file for each student: the one that they uploaded themselves, or else the latest. A
+/// file whose page names someone else never replaces the original, and gets its own row. So does a
+/// student who uploaded only another's work.
+fn keep_one_per_student(grades: &mut Vec<Grade>) {
     let says = |of: &Grade| of.doubts.iter().any(|doubt| matches!(doubt, Doubt::Says { .. }));
     grades.sort_by_cached_key(|of| {
         Reverse((
             !of.is_unreadable(),
-            is_own(of),
+            uploader_match(of),
             !says(of),
             of.made,
+            !of.doubts.contains(&Doubt::Page),
             is_named(of),
             of.file.clone(),
         ))
     });
     let (mut kept, mut given) = (Vec::<Grade>::new(), BTreeMap::new());
+    let mut forged = Vec::new();
     for mut grade in std::mem::take(grades) {
-        let by = giver(&grade.file).map(str::to_owned);
-        let mut own = kept.iter_mut().find(|own| is_one(own, &grade));
-        let is_given = is_own(&grade) == 0
-            || own.as_ref().is_some_and(|own| giver(&own.file) != by.as_deref());
+        let by = uploader(&grade.file).map(str::to_owned);
+        let mut own = kept.iter_mut().find(|own| is_same_student(own, &grade));
+        let is_given = uploader_match(&grade) == 0
+            || own.as_ref().is_some_and(|own| uploader(&own.file) != by.as_deref());
         if let Some(by) = by.filter(|_| is_given) {
             let (file, doubts) = (grade.file.clone(), vec![Doubt::Another { of: grade.who() }]);
             let row =
@@ -224,15 +280,20 @@ fn keep_own(grades: &mut Vec<Grade>) {
             given.insert(by.clone(), row);
             own.as_deref_mut().unwrap_or(&mut grade).doubts.push(Doubt::Given { by });
         }
+        let is_same = |own: &Grade| own.made == grade.made && own.seal == grade.seal;
         match own {
-            // The same once more, under somebody else's number.
-            Some(own) if own.made == grade.made && (is_given || is_named(&grade)) => {}
-            Some(own) if own.made == grade.made => own.doubts.push(Doubt::Given { by: grade.file }),
+            Some(own) if !is_given && grade.claimed.is_some() && !says(own) => {
+                own.doubts.push(Doubt::Given { by: grade.file.clone() });
+                grade.doubts.push(Doubt::Copied { from: own.file.clone() });
+                forged.push(grade);
+            }
+            // The same submission again, in the second case under another student's number.
+            Some(own) if is_same(own) && (is_given || is_named(&grade)) => {}
+            Some(own) if is_same(own) => own.doubts.push(Doubt::Given { by: grade.file }),
             Some(own) => own.doubts.push(Doubt::Last { other: grade.file }),
             None => {
-                for other in kept
-                    .iter_mut()
-                    .filter(|other| !grade.number.is_empty() && other.number == grade.number)
+                for other in
+                    kept.iter_mut().filter(|other| !grade.id.is_empty() && other.id == grade.id)
                 {
                     grade.doubts.push(Doubt::Number { file: other.file.clone() });
                     other.doubts.extend(
@@ -244,7 +305,17 @@ fn keep_own(grades: &mut Vec<Grade>) {
             }
         }
     }
-    given.retain(|by, _| !kept.iter().any(|own| giver(&own.file) == Some(by) && is_own(own) > 0));
+    given.retain(|by, _| {
+        !kept.iter().any(|own| uploader(&own.file) == Some(by) && uploader_match(own) > 0)
+    });
+    for mut grade in forged {
+        // The row belongs to the student whom the page names, unless that student has one already.
+        let [name, number] = grade.claimed.take().unwrap_or_default();
+        let is_taken = kept.iter().any(|other| other.id == identifier(&number));
+        grade.number = if is_taken { String::new() } else { tidy_number(&number) };
+        (grade.name, grade.id) = (name, identifier(&grade.number));
+        kept.push(grade);
+    }
     *grades = kept.into_iter().chain(given.into_values()).collect();
-    grades.sort_by_cached_key(|of| (of.number.is_empty(), of.number.clone(), of.file.clone()));
+    grades.sort_by_cached_key(Grade::sort_key);
 }

@@ -1,82 +1,118 @@
-//! Marks for many hand-ins, and what a marker should look at.
+//! Grades one submission and raises review flags for the teacher.
 //!
-//! A hand-in is marked by itself ([`grade`]): each page's evidence is judged again by the marker's labs. Then all are laid
-//! beside one another ([`super::copied_work`]).
+//! [`grade`] repeats each step's checks on its evidence, using the grader's own labs.
+//! [`super::copied_work`] then compares the submissions with each other.
 //!
-//! What it shows is order and consistency. That a student sat before the machine alone it cannot show; for that there
-//! are two questions about the student's own run to ask them.
+//! This shows that a submission is consistent, but not that the student worked alone. For that,
+//! each grade includes two questions about the student's own run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::Serialize;
 
+use super::course_file::Weights;
 use super::document;
 use super::hand_in::{HandIn, checksums};
-use super::points::{self, Standing};
+use super::points::{self, Standing, rounded};
+use crate::files::typed;
 use crate::i18n::Texts;
 use crate::lab::evidence::Page;
-use crate::lab::progress::{State, seed_of};
-use crate::lab::session::Outcome;
+use crate::lab::progress::{State, possible_seeds, tidy_number};
+use crate::lab::session::{Outcome, QuestionLine};
 use crate::lab::{Course, Lab, vars};
 
-/// Half a year, in seconds: what is older was done in another course.
-const LONG: u64 = 182 * 86400;
+/// Half a year, in seconds. Older work probably comes from an earlier course.
+const HALF_A_YEAR: u64 = 182 * 86400;
 
-/// Fewer times between events are no rhythm.
-const FEW: usize = 6;
+/// The fewest intervals between events that make a reliable timing fingerprint.
+const FEWEST_INTERVALS: usize = 6;
 
-/// What a marker gets of one hand-in.
+/// The grade of one submission.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct Grade {
-    /// The version of this form.
+    /// The version of this JSON format.
     pub schema: u32,
     pub file: String,
     pub number: String,
     pub name: String,
-    /// Nothing where a person has to decide.
+    /// `None` if the teacher has to decide.
     pub points: Option<f64>,
-    /// What it gives if a person finds that it is the student's own work.
+    /// The points that apply if the teacher decides that this is the student's own work.
     pub if_own: Option<f64>,
     pub out_of: f64,
-    /// The steps of the course, in order; none where a person has to decide.
+    /// The course's steps, in order. Empty if the teacher has to decide.
     pub steps: Vec<Step>,
-    /// About how many labs the student tells in own words. The points for that a person gives.
+    /// How many essays the student wrote. The teacher grades these by hand.
     pub explained: usize,
-    /// About how many the homework asks it.
+    /// How many essays the course asks for.
     pub to_explain: usize,
-    /// Lab → what the student wrote.
+    /// The student's essays, by lab id.
     pub words: BTreeMap<String, String>,
-    /// What a marker should look at; nothing of it takes points by itself.
+    /// The review flags. A flag does not deduct points by itself.
     pub doubts: Vec<Doubt>,
-    /// At most two questions to ask the student, with what happened in the student's own run.
+    /// Up to two questions to ask the student, with the answers from their own run.
     pub ask: Vec<Ask>,
-    /// When it was written.
+    /// When the submission was written.
     #[serde(skip)]
     pub(super) made: u64,
-    /// For [`super::copied_work`].
+    /// The fingerprints that [`super::copied_work`] compares.
     #[serde(skip)]
     pub(super) runs: Vec<Run>,
-    /// The checksum of the file, and of those in it if it is an archive.
+    /// The checksum of the file and, for an archive, those of the files in it.
     #[serde(skip)]
     pub(super) checksum: u32,
     #[serde(skip)]
     pub(super) holds: Vec<u32>,
+    /// The student number in the form in which numbers are compared.
+    #[serde(skip)]
+    pub(super) id: String,
+    /// The chain hash of the submission's last record.
+    #[serde(skip)]
+    pub(super) seal: String,
+    /// The name and number on the page, if they differ from those in the evidence.
+    #[serde(skip)]
+    pub(super) claimed: Option<[String; 2]>,
+    /// The labs with evidence or an essay, including those that the grader does not have.
+    #[serde(skip)]
+    pub(super) labs_with_work: BTreeSet<String>,
+    /// The steps that were started, for the class overview.
+    #[serde(skip)]
+    pub(super) efforts: Vec<Effort>,
 }
 
-/// A step that was passed, as its copies are known.
+/// How much help a student needed with one step.
+#[derive(Debug, Clone)]
+pub(super) struct Effort {
+    pub lab: String,
+    pub step: String,
+    pub passed: bool,
+    pub hints: usize,
+    pub was_shown: bool,
+    /// The first answer to each question, by question id.
+    pub answers: BTreeMap<String, FirstAnswer>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct FirstAnswer {
+    pub ask: String,
+    /// The text of the answer, if it was wrong.
+    pub wrong_choice: Option<String>,
+}
+
+/// The fingerprint by which copies of a passed step are recognised.
 #[derive(Debug, Clone)]
 pub(super) struct Run {
-    /// The times between its events. No two runs of real machines have the same.
-    pub rhythm: u64,
-    /// What its names and values come from, and whether that is the student's number.
+    /// A hash of the intervals between its events, which differ between any two real runs.
+    pub timing: u64,
+    /// The seed of its names and values, and whether that seed belongs to the student's number.
     pub seed: u64,
     pub is_own: bool,
     /// The lab's title.
     pub lab: String,
 }
 
-/// A step's mark.
+/// The grade of one step.
 #[derive(Debug, Clone, Serialize)]
 pub struct Step {
     pub lab: String,
@@ -84,77 +120,116 @@ pub struct Step {
     pub title: String,
     pub points: f64,
     pub out_of: f64,
-    /// `passed`, `shown`, `open`, `refuted`, `edited` where its page was, or `edition` where it was passed before the lab was changed.
+    /// `passed`, `shown`, `open`, `refuted`, `edited`, `edition` or `no_evidence`; see
+    /// [`Standing`].
     pub status: &'static str,
-    /// What took points of it, in words.
+    /// Why points were deducted.
     pub why: String,
 }
 
-/// Something that a marker should look at, the gravest first. Down to [`Doubt::Nobody`] a person has to decide whose marks these are.
+/// A review flag, most serious first. Those up to [`Doubt::Nobody`] withhold the points until the
+/// teacher decides.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case", tag = "doubt")]
 pub enum Doubt {
-    /// It holds a run that is in the other file too.
+    /// The same run appears in another file.
     Copied { from: String },
-    /// The other file has the same number, and another name.
+    /// Another file has the same number but a different name.
     Number { file: String },
-    /// The page that a person reads names somebody else.
+    /// The HTML names a different student than the evidence does.
     Says { who: String },
-    /// Its names and values are those of another number: that student's work, or a slip when joining.
+    /// The values belong to another number: it is that student's work, or a typo when joining.
     Seed { of: String },
-    /// Who handed it in has nothing of his own here: it is this one's work.
+    /// The uploader submitted only another student's work.
     Another { of: String },
-    /// These labs were done with other files than the marker's, whose checks do not see what was passed then.
+    /// These labs were done in another version, and the grader's checks fail on the evidence.
     Edition { labs: String },
-    /// The file is no hand-in that can be read.
+    /// The file is not a readable submission.
     Unreadable { why: String },
-    /// It has no number.
+    /// All its work is on labs that the grader does not have.
+    UnknownLab { labs: String },
+    /// The student is on the roster but submitted nothing.
+    Missing,
+    /// The submission has no student number.
     Nobody,
-    /// Pages were changed, added or taken out after they were written; they do not count.
+    /// Records were changed, added or removed after they were written. They do not count.
     Edited { pages: usize },
-    /// Its evidence does not show what it says; these steps do not count.
+    /// The evidence does not support these steps. They do not count.
     Refuted { steps: usize },
-    /// The page that a person reads is not the one that was written.
+    /// The HTML was changed after it was written.
     Page,
-    /// It was done long before it was handed in.
+    /// It also has work on labs that the grader does not have.
+    ExtraLab { labs: String },
+    /// The student's number is not on the roster.
+    NotOnRoster,
+    /// The work was done long before it was submitted.
     Old { day: String },
-    /// Its student joined with another key than the marker's.
+    /// The student joined with a different course key.
     Key,
-    /// This one handed it in too, by what the platform says.
+    /// According to the platform's file names, another student also submitted this work.
     Given { by: String },
-    /// A passage of it stands in the other file too.
+    /// A passage of an essay also appears in another file.
     Words { words: String, file: String },
-    /// These labs were begun before the student joined the course.
+    /// These labs were started before the student joined the course.
     Before { labs: String },
-    /// The one of the student's files that counts, and not the other.
+    /// The student submitted several files. This one counts, and `other` does not.
     Last { other: String },
 }
 
 impl Doubt {
-    /// Whether it is nothing but a note: an honest student has it too.
+    /// Returns true if this is only a note, which honest students also get.
     pub fn is_note(&self) -> bool {
         matches!(self, Self::Before { .. } | Self::Last { .. })
     }
 }
 
 impl Grade {
-    /// Whether anything of the lab was handed in.
+    /// Returns true if the submission contains any work on the lab.
     pub fn has(&self, lab: &str) -> bool {
         self.words.contains_key(lab)
             || self.steps.iter().any(|step| step.lab == lab && step.status != "open")
     }
 
-    /// Name and number, as far as they are known.
+    /// Returns the name and number, omitting whichever is unknown.
     pub fn who(&self) -> String {
         format!("{} {}", self.name, self.number).trim().into()
     }
 
-    /// Whether a person has to decide whose marks these are.
+    /// Returns true if the points are withheld until the teacher decides.
     pub fn is_open(&self) -> bool {
         self.doubts.iter().any(|doubt| *doubt <= Doubt::Nobody)
     }
 
-    /// Whether nothing is known but the file.
+    /// Orders rows by student number, with those that have none last.
+    pub(super) fn sort_key(&self) -> (bool, String, String) {
+        (self.number.is_empty(), self.number.clone(), self.file.clone())
+    }
+
+    /// Flags work on labs that are not among the `known` ones.
+    pub(crate) fn flag_unknown_labs(&mut self, known: &Course) {
+        let labs = self.labs_with_work.iter().map(String::as_str);
+        let (counted, unknown): (Vec<_>, Vec<_>) = labs.partition(|lab| known.lab(lab).is_some());
+        let labs = unknown.join(", ");
+        match (unknown.is_empty(), counted.is_empty()) {
+            (true, _) => {}
+            (false, true) => self.doubts.push(Doubt::UnknownLab { labs }),
+            (false, false) => self.doubts.push(Doubt::ExtraLab { labs }),
+        }
+    }
+
+    /// Scales the points of each lab so that the lab is worth its weight.
+    pub(crate) fn weigh(&mut self, course: &Course, weights: &Weights) {
+        for step in &mut self.steps {
+            let Some((lab, weight)) = course.lab(&step.lab).zip(weights.get(&step.lab)) else {
+                continue;
+            };
+            let full = f64::from(lab.points().max(1));
+            (step.points, step.out_of) = (step.points * weight / full, step.out_of * weight / full);
+        }
+        self.points = self.points.map(|_| rounded(self.steps.iter().map(|step| step.points).sum()));
+    }
+
+    /// Returns true if the file could not be read.
     pub fn is_unreadable(&self) -> bool {
         self.doubts.iter().any(|doubt| matches!(doubt, Doubt::Unreadable { .. }))
     }
@@ -167,7 +242,7 @@ pub struct Ask {
     pub truth: String,
 }
 
-/// The mark of a hand-in; `key` is the course's.
+/// Grades the contents of a submission file. `key` is the course key.
 pub fn grade(file: &str, bytes: &[u8], course: &Course, key: &str, texts: &Texts) -> Grade {
     let mut crc = flate2::Crc::new();
     crc.update(bytes);
@@ -184,8 +259,9 @@ pub fn grade(file: &str, bytes: &[u8], course: &Course, key: &str, texts: &Texts
     };
     let lang = texts.lang();
     let student = &hand_in.cover.student;
-    let (steps, ask) = (steps(&hand_in, course, texts), ask(&hand_in, course, texts));
-    let own = seed_of(key, &student.number);
+    let steps = steps(&hand_in, course, texts);
+    let questions = questions(&hand_in, course, texts);
+    let own = possible_seeds(key, &student.number);
     let run = |page: &Page| {
         let gaps = page
             .evidence
@@ -193,14 +269,23 @@ pub fn grade(file: &str, bytes: &[u8], course: &Course, key: &str, texts: &Texts
             .windows(2)
             .map(|pair| pair[1].at.abs_diff(pair[0].at))
             .collect::<Vec<_>>();
-        // A few could be alike by chance.
-        let told =
-            if gaps.len() < FEW { format!("{file} {}", page.step) } else { format!("{gaps:?}") };
+        // Two short runs could match by coincidence, so they get a fingerprint that matches
+        // nothing.
+        let intervals = if gaps.len() < FEWEST_INTERVALS {
+            format!("{file} {}", page.step)
+        } else {
+            format!("{gaps:?}")
+        };
         let lab = course.lab(&page.lab)?.title.get(lang).into();
-        Some(Run { rhythm: vars::mix(0, &told), seed: page.seed, is_own: page.seed == own, lab })
+        Some(Run {
+            timing: vars::mix(0, &intervals),
+            seed: page.seed,
+            is_own: own.contains(&page.seed),
+            lab,
+        })
     };
     let refuted = steps.iter().filter(|step| step.status == "refuted").count();
-    // Also where a step that was passed is no more, or has another name.
+    // A lab has also changed if a passed step was removed or renamed.
     let is_changed = |lab: &&Arc<Lab>| {
         let is_gone =
             |page: &Page| page.lab == lab.id && lab.steps.iter().all(|step| step.id != page.step);
@@ -209,11 +294,11 @@ pub fn grade(file: &str, bytes: &[u8], course: &Course, key: &str, texts: &Texts
     };
     let changed: Vec<_> =
         course.labs.iter().filter(is_changed).map(|lab| lab.title.get(lang)).collect();
-    let is_set = |lab: &str| course.lab(lab).is_some();
+    let counts = |lab: &str| course.lab(lab).is_some();
     let own_steps =
-        hand_in.pages.iter().filter(|page| page.record.state == State::Passed && is_set(&page.lab));
+        hand_in.pages.iter().filter(|page| page.record.state == State::Passed && counts(&page.lab));
     let first = own_steps.filter_map(|page| page.record.passed_at).min();
-    let old = first.filter(|passed| passed.saturating_add(LONG) < hand_in.cover.made);
+    let old = first.filter(|passed| passed.saturating_add(HALF_A_YEAR) < hand_in.cover.made);
     let doubts = [
         student.number.is_empty().then_some(Doubt::Nobody),
         (!hand_in.broken.is_empty()).then_some(Doubt::Edited { pages: hand_in.broken.len() }),
@@ -222,27 +307,32 @@ pub fn grade(file: &str, bytes: &[u8], course: &Course, key: &str, texts: &Texts
         old.map(|passed| Doubt::Old { day: super::day(passed, hand_in.cover.offset) }),
         (hand_in.is_rewritten && hand_in.says.is_none()).then_some(Doubt::Page),
         hand_in.says.clone().map(|who| Doubt::Says { who }),
-        (student.seed != own && !student.number.is_empty()).then_some(Doubt::Key),
+        (!own.contains(&student.seed) && !student.number.is_empty()).then_some(Doubt::Key),
     ];
     Grade {
         schema: 1,
         file: file.into(),
-        number: student.number.clone(),
+        number: tidy_number(&student.number),
+        id: typed::identifier(&student.number),
+        seal: hand_in.seal.clone(),
+        claimed: hand_in.claimed.clone(),
+        labs_with_work: hand_in.labs_with_work(),
+        efforts: efforts(&hand_in, &steps, &questions),
         name: student.name.clone(),
-        points: Some(steps.iter().map(|step| step.points).sum()),
+        points: Some(rounded(steps.iter().map(|step| step.points).sum())),
         explained: hand_in.explained(course).0,
-        words: hand_in.cover.words.clone().into_iter().filter(|(lab, _)| is_set(lab)).collect(),
+        words: hand_in.cover.words.clone().into_iter().filter(|(lab, _)| counts(lab)).collect(),
         doubts: doubts.into_iter().flatten().collect(),
         made: hand_in.cover.made,
         checksum,
         runs: hand_in.pages.iter().filter_map(run).collect(),
         steps,
-        ask,
+        ask: ask(&hand_in, course, &questions, texts),
         ..Grade::default()
     }
 }
 
-/// The mark of a file that cannot be read.
+/// Returns the grade of a file that cannot be read.
 pub fn unreadable(file: &str, why: &str) -> Grade {
     let doubts = vec![Doubt::Unreadable { why: why.into() }];
     Grade { schema: 1, file: file.into(), doubts, ..Grade::default() }
@@ -251,7 +341,7 @@ pub fn unreadable(file: &str, why: &str) -> Grade {
 fn steps(hand_in: &HandIn, course: &Course, texts: &Texts) -> Vec<Step> {
     let lang = texts.lang();
     let steps = course.labs.iter().flat_map(|lab| lab.steps.iter().map(move |step| (lab, step)));
-    let mark = |(lab, step): (&Arc<Lab>, &crate::lab::Step)| {
+    let grade_step = |(lab, step): (&Arc<Lab>, &crate::lab::Step)| {
         let standing = points::standing(hand_in, lab, step);
         let page = hand_in.page(&lab.id, &step.id);
         let tenths = points::tenths(&standing, step, page);
@@ -280,25 +370,78 @@ fn steps(hand_in: &HandIn, course: &Course, texts: &Texts) -> Vec<Step> {
             why,
         }
     };
-    steps.map(mark).collect()
+    steps.map(grade_step).collect()
 }
 
-/// Two of the labs' questions whose answer who did it understands, best such as name what is the student's own. Which of them is
-/// drawn by the seed, so that neighbours are asked different ones. Of each step it is the first, for others may lean on that, and
-/// of two labs one each.
-fn ask(hand_in: &HandIn, course: &Course, texts: &Texts) -> Vec<Ask> {
+/// The questions of one passed step, with the student's first answers.
+struct StepQuestions<'a> {
+    page: &'a Page,
+    title: String,
+    lines: Vec<QuestionLine>,
+}
+
+fn questions<'a>(hand_in: &'a HandIn, course: &Course, texts: &Texts) -> Vec<StepQuestions<'a>> {
+    let of_page = |page: &'a Page| {
+        let view = document::view(course.lab(&page.lab)?, &page.step, &page.record, page.seed)?;
+        Some(StepQuestions {
+            page,
+            title: view.title(texts.lang()),
+            lines: view.questions(texts.lang()),
+        })
+    };
+    hand_in.pages.iter().filter_map(of_page).collect()
+}
+
+fn efforts(hand_in: &HandIn, steps: &[Step], questions: &[StepQuestions<'_>]) -> Vec<Effort> {
+    let first_answer = |line: &QuestionLine| {
+        let wrong_choice = match line.outcome {
+            Outcome::AsSaid(_) => None,
+            Outcome::Otherwise(_) => Some(document::chosen_text(line)?),
+            Outcome::Open | Outcome::NotYet(_) => return None,
+        };
+        Some((line.id.clone(), FirstAnswer { ask: line.ask.clone(), wrong_choice }))
+    };
+    let effort = |step: &Step| {
+        let asked =
+            questions.iter().find(|it| it.page.lab == step.lab && it.page.step == step.step);
+        let unfinished = || hand_in.cover.labs.get(&step.lab)?.steps.get(&step.step);
+        let record = asked.map(|asked| &asked.page.record).or_else(unfinished)?;
+        let is_started = record.state != State::New || record.attempts > 0 || record.hints > 0;
+        is_started.then(|| Effort {
+            lab: step.lab.clone(),
+            step: step.step.clone(),
+            passed: ["passed", "edition", "no_evidence"].contains(&step.status),
+            hints: record.hints,
+            was_shown: record.was_shown || record.state.is_shown(),
+            answers: asked
+                .into_iter()
+                .flat_map(|asked| &asked.lines)
+                .filter_map(first_answer)
+                .collect(),
+        })
+    };
+    steps.iter().filter_map(effort).collect()
+}
+
+/// Picks two of the labs' questions for an oral check, preferring those that mention the student's
+/// own values. The seed decides, so that neighbours get different questions. Only a step's first
+/// question is used, because later ones may depend on it. The two come from different labs if
+/// possible.
+fn ask(
+    hand_in: &HandIn,
+    course: &Course,
+    questions: &[StepQuestions<'_>],
+    texts: &Texts,
+) -> Vec<Ask> {
     let mut asked = Vec::new();
-    for page in &hand_in.pages {
-        let Some(lab) = course.lab(&page.lab) else { continue };
-        let Some(step) = lab.steps.iter().position(|step| step.id == page.step) else { continue };
-        let view = document::view(lab, step, &document::record(hand_in, lab), page.seed);
+    for StepQuestions { page, title, lines } in questions {
+        let Some((lab, question)) = course.lab(&page.lab).zip(lines.first()) else { continue };
         let own = vars::pick(&lab.vars, &lab.id, page.seed);
-        let Some(question) = view.questions(texts.lang()).into_iter().next() else { continue };
-        let (Outcome::AsSaid(out) | Outcome::Otherwise(out)) = question.outcome else { continue };
+        let (Outcome::AsSaid(out) | Outcome::Otherwise(out)) = &question.outcome else { continue };
         let is_own = own.values().any(|value| question.ask.contains(value));
-        let blanks = [("step", view.title(texts.lang()).into()), ("ask", question.ask.into())];
+        let args = [("step", title.as_str().into()), ("ask", question.ask.as_str().into())];
         let ask = Ask {
-            ask: texts.with("ask-why", &blanks),
+            ask: texts.with("ask-why", &args),
             truth: format!("{} · {}", out.truth, question.because),
         };
         asked.push((!is_own, vars::mix(hand_in.cover.student.seed, &ask.ask), &page.lab, ask));
@@ -310,7 +453,7 @@ fn ask(hand_in: &HandIn, course: &Course, texts: &Texts) -> Vec<Ask> {
     asked.into_iter().take(2).map(|(.., ask)| ask).collect()
 }
 
-/// Whether nobody at all joined with the marker's key: then it is the key that is wrong.
+/// Returns true if no student joined with the grader's key, which suggests that the key is wrong.
 pub fn none_joined(grades: &[Grade]) -> bool {
     let mut students = grades.iter().filter(|grade| !grade.number.is_empty()).peekable();
     students.peek().is_some() && students.all(|grade| grade.doubts.contains(&Doubt::Key))

@@ -1,18 +1,18 @@
-//! Grades as others read them: a table, JSON, a spreadsheet, Gradescope, JUnit.
+//! Output formats for grades: a table, JSON, CSV, Gradescope and JUnit.
 
 use fluent_bundle::FluentValue;
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
 
 use super::document::explained;
-use super::escaped;
 use super::grade::{Doubt, Grade, Step};
+use super::points::rounded;
+use super::{escaped, one_line, printable};
+use crate::diagram::wrap::wrap;
 use crate::i18n::Texts;
 use crate::lab::Course;
-use crate::tui::width::plain;
-use crate::tui::wrap::wrap;
 
-/// One JSON object a line.
+/// Returns one JSON object for each grade, each on its own line.
 pub fn json_lines(grades: &[Grade]) -> String {
     grades
         .iter()
@@ -21,31 +21,35 @@ pub fn json_lines(grades: &[Grade]) -> String {
         .collect()
 }
 
-/// What a marker should look at, in words.
-fn words(doubt: &Doubt, texts: &Texts) -> String {
-    // As it is written in JSON: the name of its text, and what fills the holes.
-    let said = serde_json::to_value(doubt).unwrap_or_default();
+/// Returns the message for a review flag.
+fn flag_text(doubt: &Doubt, texts: &Texts) -> String {
+    // The flag's JSON form supplies the message id and the arguments.
+    let json = serde_json::to_value(doubt).unwrap_or_default();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let blank =
+    let argument =
         |value: &Value| value.as_u64().map_or_else(|| text(value).into(), FluentValue::from);
-    let blanks =
-        said.as_object().into_iter().flatten().map(|(name, value)| (name.as_str(), blank(value)));
-    texts.with(&format!("doubt-{}", text(&said["doubt"])), &blanks.collect::<Vec<_>>())
+    let args = json
+        .as_object()
+        .into_iter()
+        .flatten()
+        .map(|(name, value)| (name.as_str(), argument(value)));
+    let id = format!("doubt-{}", text(&json["doubt"]));
+    one_line(&texts.with(&id, &args.collect::<Vec<_>>()))
 }
 
-/// What is to be looked at, or what is only to be noted.
+/// Returns the messages for either the review flags or the notes.
 fn doubts(grade: &Grade, notes: bool, texts: &Texts) -> Vec<String> {
-    let told = grade
+    let lines = grade
         .doubts
         .iter()
         .filter(|doubt| doubt.is_note() == notes)
-        .map(|doubt| words(doubt, texts));
+        .map(|doubt| flag_text(doubt, texts));
     let if_own =
         grade.if_own.filter(|_| !notes).map(|points| ("points", points.to_string().into()));
-    told.chain(if_own.map(|points| texts.with("grade-if-own", &[points]))).collect()
+    lines.chain(if_own.map(|points| texts.with("grade-if-own", &[points]))).collect()
 }
 
-/// Which steps lost points, and why; of many in one lab, how many.
+/// Lists the steps that lost points, and why. Four or more in one lab are only counted.
 fn lost(grade: &Grade, texts: &Texts) -> Vec<String> {
     let titles = |steps: &[Step]| match steps {
         [one, _, _, _, ..] => format!("{} ({})", one.lab, steps.len()),
@@ -59,21 +63,22 @@ fn lost(grade: &Grade, texts: &Texts) -> Vec<String> {
         .steps
         .chunk_by(|a, b| (&a.lab, &a.why) == (&b.lab, &b.why))
         .filter(|steps| !steps[0].why.is_empty());
-    let blanks =
+    let args =
         |steps: &[Step]| [("label", steps[0].why.clone().into()), ("value", titles(steps).into())];
-    lost.map(|steps| texts.with("report-row", &blanks(steps))).collect()
+    lost.map(|steps| texts.with("report-row", &args(steps))).collect()
 }
 
-/// About how many labs something is told in own words.
-fn told(grade: &Grade, texts: &Texts) -> String {
-    if grade.is_unreadable() {
+/// Formats how many essays were written.
+fn essays(grade: &Grade, texts: &Texts) -> String {
+    if grade.is_unreadable() || grade.doubts.contains(&Doubt::Missing) {
         "–".into()
     } else {
         explained((grade.explained, grade.to_explain), texts)
     }
 }
 
-/// A table for a terminal of so many columns, a student a row, the gravest doubts first, and their sum.
+/// Formats a table for a terminal that is `columns` wide: one row for each student, the most
+/// serious flags first, and a summary.
 pub fn table(grades: &[Grade], course: &Course, texts: &Texts, columns: usize) -> String {
     let mut grades: Vec<_> = grades.iter().collect();
     let gravest = |grade: &Grade| grade.doubts.first().filter(|doubt| !doubt.is_note()).cloned();
@@ -86,7 +91,7 @@ pub fn table(grades: &[Grade], course: &Course, texts: &Texts, columns: usize) -
         let points = grade
             .points
             .map_or_else(|| "–".into(), |points| format!("{points} / {}", grade.out_of));
-        [plain(&grade.number), plain(&grade.name), points, told(grade, texts)]
+        [one_line(&grade.number), one_line(&grade.name), points, essays(grade, texts)]
     };
     let rows: Vec<_> = std::iter::once(head).chain(grades.iter().map(row)).collect();
     let widths =
@@ -98,17 +103,18 @@ pub fn table(grades: &[Grade], course: &Course, texts: &Texts, columns: usize) -
             .map(|(cell, width)| format!("{cell}{}  ", " ".repeat(width - cell.width())));
         cells.collect::<String>().trim_end().to_owned() + "\n"
     };
-    // What to look at stands below, with the file.
+    // The flags and the file's name appear below the row.
     let below = |grade: &&Grade| {
         let mut look = doubts(grade, false, texts);
-        look.extend((!look.is_empty()).then(|| grade.file.clone()));
+        let names_file = !look.is_empty() && !grade.file.is_empty();
+        look.extend(names_file.then(|| grade.file.clone()));
         look.splice(0..0, lost(grade, texts));
         look.extend(doubts(grade, true, texts));
         let lines =
-            look.iter().flat_map(|text| wrap(&plain(text).into(), columns.saturating_sub(4)));
+            look.iter().flat_map(|text| wrap(&one_line(text).into(), columns.saturating_sub(4)));
         lines.map(|line| format!("    {line}\n")).collect::<String>()
     };
-    let told = grades
+    let lines = grades
         .iter()
         .zip(&rows[1..])
         .map(|(grade, row)| line(row) + &below(grade))
@@ -123,29 +129,38 @@ pub fn table(grades: &[Grade], course: &Course, texts: &Texts, columns: usize) -
         ("unreadable", unreadable.into()),
         ("look", look.into()),
     ];
-    line(&rows[0]) + &told + "\n" + &texts.with("grade-sum", &sum) + "\n"
+    line(&rows[0]) + &lines + "\n" + &texts.with("grade-sum", &sum) + "\n"
 }
 
-/// A table for a spreadsheet, with the mark that makes Excel read it as UTF-8. Its headings are the same in every language: an import
-/// goes by them.
+/// Formats a CSV file with a byte order mark, so that Excel reads it as UTF-8. The headings are the
+/// same in every language, because imports depend on them.
 pub fn csv(grades: &[Grade], course: &Course, texts: &Texts) -> String {
+    let text = |cell| match cell {
+        Cell::Text(text) => text,
+        Cell::Points(points) => points.map_or_else(String::new, |points| points.to_string()),
+    };
+    let rows =
+        sheet(grades, course, texts).into_iter().map(|row| csv_row(row.into_iter().map(text)));
+    std::iter::once("\u{feff}".to_owned()).chain(rows).collect()
+}
+
+/// One cell of a spreadsheet.
+pub(super) enum Cell {
+    Text(String),
+    Points(Option<f64>),
+}
+
+/// Returns the rows of the spreadsheet, starting with the headings.
+pub(super) fn sheet(grades: &[Grade], course: &Course, texts: &Texts) -> Vec<Vec<Cell>> {
     let labs = course.labs.iter().map(|lab| &*lab.id);
     let head = ["number", "name", "points"].into_iter().chain(labs);
-    let head =
-        head.chain(["lost", "words", "look", "notes", "ask", "answer", "file"]).map(str::to_owned);
-    let mut out = format!("\u{feff}{}", row(head));
-    for grade in grades {
-        let of = |lab: &str| {
+    let head = head.chain(["lost", "words", "look", "notes", "ask", "answer", "file"]);
+    let row = |grade: &Grade| {
+        let lab_points = |lab: &str| {
             let steps = grade.steps.iter().filter(|step| step.lab == lab);
-            grade.points.map(|_| steps.map(|step| step.points).sum())
+            Cell::Points(grade.points.map(|_| rounded(steps.map(|step| step.points).sum())))
         };
-        // The sum of nothing is -0.
-        let points = |points: Option<f64>| {
-            points.map_or_else(String::new, |points| (0.0 + points).to_string())
-        };
-        let labs = course.labs.iter().map(|lab| points(of(&lab.id)));
-        let who = [grade.number.clone(), grade.name.clone(), points(grade.points)].into_iter();
-        let told = [
+        let lists = [
             lost(grade, texts),
             grade.words.iter().map(|(lab, words)| format!("{lab}: {}", words.trim())).collect(),
             doubts(grade, false, texts),
@@ -153,15 +168,21 @@ pub fn csv(grades: &[Grade], course: &Course, texts: &Texts) -> String {
             grade.ask.iter().map(|ask| ask.ask.clone()).collect(),
             grade.ask.iter().map(|ask| ask.truth.clone()).collect(),
         ];
-        let told = told.map(|all| all.join(&texts.get("grade-between")));
-        out +=
-            &row(who.chain(labs).chain(told).chain([grade.file.clone()]).map(|cell| plain(&cell)));
-    }
-    out
+        let line = |text: &str| Cell::Text(one_line(text));
+        let mut cells = vec![line(&grade.number), line(&grade.name), Cell::Points(grade.points)];
+        cells.extend(course.labs.iter().map(|lab| lab_points(&lab.id)));
+        cells.extend(
+            lists.map(|list| Cell::Text(printable(&list.join(&texts.get("grade-between"))))),
+        );
+        cells.push(line(&grade.file));
+        cells
+    };
+    let head = head.map(|name| Cell::Text(name.into())).collect();
+    std::iter::once(head).chain(grades.iter().map(row)).collect()
 }
 
-/// A row as of RFC 4180. What a spreadsheet would take for a formula is made a text.
-fn row(cells: impl Iterator<Item = String>) -> String {
+/// Formats a row as RFC 4180 specifies. A cell that looks like a formula is marked as text.
+pub(super) fn csv_row(cells: impl Iterator<Item = String>) -> String {
     let cell = |cell: String| {
         let formula =
             cell.starts_with(['=', '+', '-', '@', '\t', '\r']) && cell.parse::<f64>().is_err();
@@ -175,34 +196,40 @@ fn row(cells: impl Iterator<Item = String>) -> String {
     cells.map(cell).collect::<Vec<_>>().join(",") + "\r\n"
 }
 
-/// Gradescope's results.json: <https://gradescope-autograders.readthedocs.io/en/latest/specs/>. Where a person has to decide the
-/// student reads that, and no number: a test that is hidden hides the sum too.
+/// Formats Gradescope's results.json:
+/// <https://gradescope-autograders.readthedocs.io/en/latest/specs/>. If the teacher has to decide,
+/// the student sees a message and no score, because a hidden test also hides the total.
 pub fn gradescope(grade: &Grade, texts: &Texts) -> String {
     let test = |step: &Step| {
+        let is_passed = ["passed", "edition"].contains(&step.status);
         json!({
             "name": format!("{}: {}", step.lab, step.title),
             "score": step.points,
             "max_score": step.out_of,
-            "status": if ["passed", "edition"].contains(&step.status) { "passed" } else { "failed" },
+            "status": if is_passed { "passed" } else { "failed" },
             "output": step.why,
         })
     };
     let mut tests: Vec<_> = grade.steps.iter().map(test).collect();
     let look = doubts(grade, false, texts).join(&texts.get("grade-between"));
-    let hidden = || json!({"name": texts.get("grade-look"), "output": look, "score": 0, "max_score": 0, "visibility": "hidden"});
+    let hidden = || {
+        let name = texts.get("grade-look");
+        json!({"name": name, "output": look, "score": 0, "max_score": 0, "visibility": "hidden"})
+    };
     tests.extend((!look.is_empty()).then(hidden));
-    // The platform knows who handed it in, and the marker compares.
-    let whose = [("who", grade.who().into()), ("told", told(grade, texts).into())];
+    // The teacher compares this name with the uploader's, which only the platform knows.
+    let whose = [("who", one_line(&grade.who()).into()), ("essays", essays(grade, texts).into())];
     let output = match grade.points {
         Some(_) => texts.with("grade-words", &whose),
-        // Why a file cannot be read its student is to know.
+        // The student needs to know why their file is unreadable.
         None if grade.is_unreadable() => look,
         None => texts.with("grade-waits", &whose),
     };
     format!("{:#}\n", json!({"output": output, "tests": tests}))
 }
 
-/// JUnit's XML: a suite a student, a case a step. What a person has to decide is an error: it has neither passed nor failed.
+/// Formats JUnit XML: one suite for each student and one case for each step. A submission that the
+/// teacher has to decide on is an error, because it has neither passed nor failed.
 pub fn junit(grades: &[Grade], texts: &Texts) -> String {
     let case = |lab: &str, title: &str, found: &str, why: &str| {
         let [lab, title, why] = [lab, title, why].map(escaped);
@@ -230,8 +257,8 @@ pub fn junit(grades: &[Grade], texts: &Texts) -> String {
             ["<testcase", "<failure", "<error", "<skipped"].map(|tag| cases.matches(tag).count());
         let name = escaped(if grade.number.is_empty() { &grade.file } else { &grade.number });
         format!(
-            "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"{errors}\" \
-             skipped=\"{skipped}\">\n{cases}  </testsuite>\n"
+            "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" \
+             errors=\"{errors}\" skipped=\"{skipped}\">\n{cases}  </testsuite>\n"
         )
     };
     let suites: String = grades.iter().map(suite).collect();

@@ -1,10 +1,12 @@
-//! The hand-in: what the report says and the marks rest on, in one text.
+//! The submission file: the data from which the report is written and the grade is computed.
 //!
-//! The text is the student's book of passed steps ([`crate::lab::sealed_log`]) with a cover as its last line, sealed like any
-//! page: who it is from, what was begun and not passed, and what was written in own words. Packed, it lies in a comment at
-//! the end of the report's page, so that the file that a person reads is the file that a program marks.
+//! A submission's text is the student's evidence log ([`crate::lab::sealed_log`]) with one more
+//! record, the cover. The cover holds the student's identity, unfinished steps and essays. The text
+//! is compressed into a comment at the end of the HTML report, so a person reads the same file that
+//! the program grades.
 //!
-//! Whatever comes back may be anything: it is unpacked within a bound, and a page counts only if its seal holds.
+//! A submitted file is untrusted: it is unpacked within a size limit, and a record counts only if
+//! its hashes match.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, Write};
@@ -16,72 +18,95 @@ use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use serde::{Deserialize, Serialize};
 
+use crate::files::{self, stored};
 use crate::lab::evidence::Page;
 use crate::lab::progress::{Record, State, Student};
 use crate::lab::{Course, Lang, sealed_log};
 
-use super::escaped;
+use super::presentation::Presentation;
+use super::{escaped, one_line};
 
-/// What a hand-in may hold once it is unpacked, in bytes; a whole course is a few million.
-const MOST: u64 = 64 << 20;
-/// What stands before the packed text in the page.
+/// The size limit of a submission file, in bytes. A full course takes less than a megabyte.
+pub(crate) const FILE_LIMIT: u64 = 16 << 20;
+/// The start of the comment that holds the compressed text.
 const MARK: &str = "<!-- terrarium hand-in ";
-/// What archives begin with: zip, gzip, rar, 7z, xz. A tar says it a little later.
+/// The magic numbers of zip, gzip, rar, 7z and xz. That of tar is at offset 257.
 const ARCHIVES: [&[u8]; 5] = [b"PK", b"\x1f\x8b", b"Rar!", b"7z\xbc\xaf", b"\xfd7zXZ"];
-/// What stands in every page that a report is.
+/// The tag that marks a file as a report written by this program.
 pub const GENERATOR: &str = "<meta name=\"generator\" content=\"Terrarium\">";
 
-/// Who hands in, and what no passed step tells.
+/// The last record of a submission: everything that is not the evidence of a step.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Cover {
     pub student: Student,
     pub lang: Lang,
-    /// When it was made, in seconds since the Unix epoch.
+    /// When the submission was written, in seconds since the Unix epoch.
     pub made: u64,
-    /// Seconds by which the student's clock is ahead of Greenwich.
+    /// The student's offset from UTC, in seconds.
     pub offset: i64,
     pub version: String,
-    /// Lab → how far it is. What is passed there counts only with its page.
+    /// The progress in each lab, by lab id. A step that is passed here counts only with evidence.
     pub labs: BTreeMap<String, Record>,
-    /// Lab → what the student wrote about it.
+    /// The student's essays, by lab id.
     pub words: BTreeMap<String, String>,
 }
 
-/// Which step a page is about.
+/// The step that a record belongs to.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct Title {
     lab: String,
     step: String,
 }
 
-/// A hand-in as it was read.
+/// A parsed submission.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct HandIn {
     pub cover: Cover,
-    /// The passed steps, oldest first; of a step that was passed again, the last.
+    /// The passed steps, oldest first. If a step has several records, only the last is kept.
     pub pages: Vec<Page>,
-    /// What the lines are about that do not fit their seals, as far as they say it.
+    /// The steps named by records whose hashes do not match.
     pub broken: Vec<Title>,
-    /// The seal over all of it.
+    /// The chain hash of the last record.
     pub seal: String,
-    /// Whether the page that a person reads is no longer the one that was written.
+    /// Whether the HTML was changed after it was written.
     pub is_rewritten: bool,
-    /// The name and number on that page, if they are not those of the evidence.
+    /// The name and number in the HTML, if they differ from those in the evidence.
     pub says: Option<String>,
+    /// The same name and number, separately.
+    pub(crate) claimed: Option<[String; 2]>,
+    pub(crate) presentation: Presentation,
 }
 
-/// Why a file is no hand-in: the name of the text that says it.
+/// The cover as it is stored.
+#[derive(Serialize)]
+struct CoverRecord<'a> {
+    #[serde(flatten)]
+    cover: &'a Cover,
+    presentation: &'a Presentation,
+}
+
+/// The id of the message that says why a file is not a submission.
 pub type Unreadable = &'static str;
 
-/// It is cut off or damaged, or the report alone.
+/// The file is truncated or damaged, or is a report without evidence.
 const DAMAGED: Unreadable = "unreadable-damaged";
 
-/// The text of a hand-in: the book and the cover.
+/// Returns the text of a submission: the evidence log `book` followed by the cover.
 pub fn text(book: &str, cover: &Cover) -> io::Result<String> {
-    Ok(format!("{book}{}", sealed_log::seal(book, cover)?))
+    presented_text(book, cover, &Presentation::default())
 }
 
-/// The page with the hand-in in a comment at its end, and a seal over both.
+/// Returns the text of a submission, with the choices that its page was written with.
+pub(crate) fn presented_text(
+    book: &str,
+    cover: &Cover,
+    presentation: &Presentation,
+) -> io::Result<String> {
+    let record = CoverRecord { cover, presentation };
+    Ok(format!("{book}{}", sealed_log::seal(book, &sealed_log::Versioned::new(&record))?))
+}
+
+/// Appends the submission's text to an HTML page as a comment, with a hash over both.
 pub fn page_with(page: &str, text: &str) -> io::Result<String> {
     let mut packer = GzEncoder::new(Vec::new(), Compression::best());
     packer.write_all(text.as_bytes())?;
@@ -89,14 +114,14 @@ pub fn page_with(page: &str, text: &str) -> io::Result<String> {
     Ok(format!("{page}{MARK}{packed} {} -->\n", page_seal(page.as_bytes(), packed.as_bytes())))
 }
 
-/// What binds a page to its evidence; platforms may write its line ends anew.
+/// Hashes a page with its evidence. Ignores line endings, which platforms may convert.
 fn page_seal(page: &[u8], packed: &[u8]) -> String {
-    let page = page.strip_prefix(b"\xef\xbb\xbf").unwrap_or(page); // an editor's mark
+    let page = page.strip_prefix(b"\xef\xbb\xbf").unwrap_or(page); // a byte order mark
     let page: Vec<u8> = page.iter().copied().filter(|byte| *byte != b'\r').collect();
     sealed_log::digest(&[&page, packed])
 }
 
-/// The checksums of the files in a zip, as its directory at the end has them.
+/// Returns the CRC-32 of each file in a zip archive, from its central directory.
 pub fn checksums(zip: &[u8]) -> Vec<u32> {
     let checksum = |at: usize| {
         let length = zip.get(at + 28..at + 30)?;
@@ -108,60 +133,71 @@ pub fn checksums(zip: &[u8]) -> Vec<u32> {
     (0..zip.len()).filter(|at| zip[*at..].starts_with(b"PK\x01\x02")).filter_map(checksum).collect()
 }
 
-/// Whether it has the name of what desktops and markers leave in folders and archives, which was handed in by nobody.
+/// Returns true for the names of files that desktops and graders leave in folders and archives.
 pub fn is_litter(name: &str) -> bool {
     name.is_empty()
         || name.starts_with('.')
-        || name.ends_with(".csv")
+        || [".csv", ".xlsx", ".xls"].iter().any(|extension| name.ends_with(extension))
         || ["__MACOSX", "Thumbs.db", "desktop.ini"].contains(&name)
 }
 
 impl HandIn {
-    /// The hand-in in a file.
+    /// Parses the contents of a submission file.
     pub fn open(file: &[u8]) -> Result<Self, Unreadable> {
-        let find =
-            |mark: &str| file.windows(mark.len()).rposition(|window| window == mark.as_bytes());
-        // An office document is a zip too.
+        // An office document is also a zip archive.
         let is_packed = ARCHIVES.iter().any(|begin| file.starts_with(begin))
             && !file.get(30..).is_some_and(|name| name.starts_with(b"[Content_Types].xml"));
         if is_packed || file.get(257..262) == Some(b"ustar") {
             return Err("unreadable-archive");
         }
-        let none = || if find(GENERATOR).is_some() { DAMAGED } else { "unreadable-nothing" };
-        let at = find(MARK).ok_or_else(none)?;
-        let packed = &file[at + MARK.len()..];
-        let end = packed.iter().position(|byte| *byte == b' ').ok_or(DAMAGED)?;
-        let bytes = STANDARD.decode(&packed[..end]).map_err(|_| DAMAGED)?;
+        // An editor may have saved the page in another encoding.
+        let decoded = files::text::decode(file);
+        let html = decoded.map_or_else(|| String::from_utf8_lossy(file), |read| read.text.into());
+        let none = || if html.contains(GENERATOR) { DAMAGED } else { "unreadable-nothing" };
+        let (page, comment) = html.rsplit_once(MARK).ok_or_else(none)?;
+        let (packed, hash) = comment.split_once(' ').ok_or(DAMAGED)?;
+        let bytes = STANDARD.decode(packed).map_err(|_| DAMAGED)?;
         let mut text = String::new();
-        let read = GzDecoder::new(&bytes[..]).take(MOST + 1).read_to_string(&mut text);
-        match read.map_err(|_| DAMAGED)? as u64 {
-            0..=MOST => {
-                let is_rewritten = !packed[end + 1..]
-                    .starts_with(page_seal(&file[..at], &packed[..end]).as_bytes());
-                let hand_in = Self::read(&text)?;
-                let says = hand_in.is_of_another(&String::from_utf8_lossy(&file[..at]));
-                Ok(Self { is_rewritten, says, ..hand_in })
-            }
-            _ => Err("unreadable-large"),
+        let read = GzDecoder::new(&bytes[..]).take(sealed_log::LIMIT + 1).read_to_string(&mut text);
+        if read.map_err(|_| DAMAGED)? as u64 > sealed_log::LIMIT {
+            return Err("unreadable-large");
         }
+        let is_rewritten = !hash.starts_with(&page_seal(page.as_bytes(), packed.as_bytes()));
+        let hand_in = Self::read(&text)?;
+        let claimed = hand_in.other_claim(page);
+        let says = claimed.as_ref().map(|claimed| claimed.join(" "));
+        Ok(Self { is_rewritten, says, claimed, ..hand_in })
     }
 
-    /// The hand-in in its text.
+    /// Parses the text of a submission.
     pub fn read(text: &str) -> Result<Self, Unreadable> {
+        #[derive(Default, Deserialize)]
+        struct Extras {
+            presentation: Presentation,
+        }
+        if sealed_log::newest_format(text) > stored::FORMAT {
+            return Err("unreadable-newer");
+        }
         let mut lines = sealed_log::read(text);
-        // A cover whose seal is broken still says whose it claims to be.
+        // A cover with a broken hash still shows who the submission claims to be from.
         let (cover, broken) = match lines.pop() {
             Some(Ok(cover)) => (cover, vec![]),
             Some(Err(cover)) => (cover, vec![Title::default()]),
             None => return Err(DAMAGED),
         };
-        let cover = serde_json::from_slice(cover.as_bytes()).map_err(|_| DAMAGED)?;
-        let mut hand_in =
-            Self { cover, broken, seal: sealed_log::last_seal(text).into(), ..Self::default() };
+        let Extras { presentation } = serde_json::from_str(cover).unwrap_or_default();
+        let cover = serde_json::from_str(cover).map_err(|_| DAMAGED)?;
+        let mut hand_in = Self {
+            cover,
+            broken,
+            presentation,
+            seal: sealed_log::last_seal(text).into(),
+            ..Self::default()
+        };
         for line in lines {
             match line {
                 Err(json) => hand_in.broken.push(serde_json::from_str(json).unwrap_or_default()),
-                Ok(json) => match serde_json::from_slice::<Page>(json.as_bytes()) {
+                Ok(json) => match Page::parse(json) {
                     Ok(page) => {
                         hand_in.pages.retain(|p| (&p.lab, &p.step) != (&page.lab, &page.step));
                         hand_in.pages.push(page);
@@ -173,23 +209,29 @@ impl HandIn {
         Ok(hand_in)
     }
 
-    /// The name and number at the head of the page, if they are others than the cover's.
-    fn is_of_another(&self, page: &str) -> Option<String> {
+    /// Returns the name and number at the top of the page if they differ from the cover's.
+    fn other_claim(&self, page: &str) -> Option<[String; 2]> {
         let fields =
             page.split("<dd>").skip(1).filter_map(|rest| Some(rest.split_once("</dd>")?.0)).take(2);
-        let (says, student) = (fields.collect::<Vec<_>>(), &self.cover.student);
-        let is = [&student.name, &student.number]
-            .map(|field| if field.is_empty() { "—".into() } else { escaped(field) });
-        (says.len() == 2 && says != is).then(|| says.join(" "))
+        let claimed: [String; 2] = fields.map(one_line).collect::<Vec<_>>().try_into().ok()?;
+        let student = &self.cover.student;
+        let expected = [&student.name, &student.number]
+            .map(|field| if field.is_empty() { "—".into() } else { one_line(&escaped(field)) });
+        (claimed != expected).then_some(claimed)
     }
 
-    /// About how many labs the student tells in own words, and about how many the homework asks it.
+    /// Returns the labs for which the submission has evidence or an essay.
+    pub(crate) fn labs_with_work(&self) -> BTreeSet<String> {
+        self.pages.iter().map(|page| &page.lab).chain(self.cover.words.keys()).cloned().collect()
+    }
+
+    /// Returns how many of the course's essays are written, and how many it asks for.
     pub fn explained(&self, course: &Course) -> (usize, usize) {
         let asks = || course.labs.iter().filter(|lab| !lab.explain.is_empty());
         (asks().filter(|lab| self.cover.words.contains_key(&lab.id)).count(), asks().count())
     }
 
-    /// The labs that were begun, or have a step that was passed, with the values of another number or none.
+    /// Returns the labs that were started or passed with a seed other than the student's.
     pub fn with_other_values(&self) -> BTreeSet<&str> {
         let own = self.cover.student.seed;
         let is_begun = |record: &Record| record.steps.values().any(|step| step.state != State::New);
@@ -199,12 +241,12 @@ impl HandIn {
         begun.map(|record| &*record.lab).chain(passed.map(|page| &*page.lab)).collect()
     }
 
-    /// Whether a page of the step was changed after it was written.
+    /// Returns true if a record of the step was changed after it was written.
     pub fn is_edited(&self, lab: &str, step: &str) -> bool {
         self.broken.iter().any(|title| title.lab == lab && title.step == step)
     }
 
-    /// The page of a step, if it was passed.
+    /// Returns the record of a step, if the step was passed.
     pub fn page(&self, lab: &str, step: &str) -> Option<&Page> {
         self.pages.iter().find(|page| (page.lab.as_str(), page.step.as_str()) == (lab, step))
     }

@@ -1,69 +1,84 @@
-//! # The homework as one hands it in
+//! The homework report and its grading.
 //!
-//! A student who has done the labs hands in one file: a page that a person reads, with what a program marks at its end.
-//! Everything here is a function of values, from the hand-in to the page and to the mark; files, clocks and terminals are
-//! the command line's (`cli/{report,submit,grade}.rs`).
+//! A student hands in one HTML file: a report for the teacher to read, with the evidence for the
+//! grader at its end. Everything here is a function of values, apart from the readers of the course
+//! file and the roster. The commands in `cli/report` and `cli/grade` supply files and the clock.
 //!
-//! * [`hand_in`]: the book of passed steps with a cover, packed and unpacked.
-//! * [`points`]: the one rule, and who is believed: the evidence, judged again by the reader's own labs.
-//! * [`document`]: what the report says, in words. [`story`] tells the events, [`pictures`] draws the turning points.
-//! * [`html`](mod@html), [`markdown`](mod@markdown): the paper as a page and as text. [`svg`](mod@svg): the screen's cells as a drawing.
-//! * [`grade`](mod@grade): the marks of a hand-in, and what a marker should look at; [`copied_work`]: who has somebody else's run.
-//! * [`grade_formats`]: the marks as a table, a spreadsheet and for course platforms.
+//! From a submission to its pages:
+//!
+//! * [`hand_in`] packs and unpacks a submission, and [`points`] scores it.
+//! * [`document`] decides what the report says. It draws on [`story`] (commands and timelines),
+//!   `key_commands`, `sequence` (Raft diagrams), `changes` (storage tables) and [`pictures`].
+//! * `layout` arranges that as `blocks` of `rich_text`, tables and `drawing`s.
+//! * [`html`](mod@html), [`markdown`](mod@markdown) and `docx` format the blocks.
+//!
+//! From many submissions to a gradebook:
+//!
+//! * `course_file` says which labs count, and `roster` lists the class.
+//! * [`grade`](mod@grade) grades one submission, and [`copied_work`] compares them all.
+//! * [`grade_formats`], `gradebook` and `overview` format the grades.
 
+mod blocks;
+mod changes;
 pub mod copied_work;
+pub(crate) mod course_file;
 pub mod document;
+pub(crate) mod docx;
+mod drawing;
 pub mod grade;
 pub mod grade_formats;
+pub(crate) mod gradebook;
 pub mod hand_in;
 pub mod html;
+mod key_commands;
+mod layout;
 pub mod markdown;
+pub(crate) mod overview;
 pub mod pictures;
 pub mod points;
+pub(crate) mod presentation;
+mod rich_text;
+pub(crate) mod roster;
+mod sequence;
 pub mod story;
 pub mod svg;
 
-use fluent_bundle::FluentValue;
-
-use crate::i18n::Texts;
-use crate::tui::width::plain;
 use crate::world::date::civil;
 
-/// How many lines of a command's output are shown.
-const LINES: usize = 16;
+/// Replaces the characters that a terminal would act on, that reorder the text around them, or
+/// that XML forbids. Newlines and tabs are kept.
+pub(crate) fn printable(text: &str) -> String {
+    let printable = |c: char| match c {
+        '\n' | '\t' => c,
+        '\u{2028}' | '\u{2029}' => '\n',
+        '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{fffe}' | '\u{ffff}' => '\u{fffd}',
+        _ if c.is_control() => '\u{fffd}',
+        _ => c,
+    };
+    text.replace("\r\n", "\n").chars().map(printable).collect()
+}
 
-/// A text with what HTML would read as markup written out, and without what no page may hold.
+/// Returns [`printable`] text on one line.
+pub(crate) fn one_line(text: &str) -> String {
+    printable(text).replace(['\n', '\t'], " ")
+}
+
+/// Returns [`printable`] text that is safe in HTML or XML, as content or as an attribute.
 fn escaped(text: &str) -> String {
-    plain(text)
+    printable(text)
         .replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('>', "&gt;")
         .replace('"', "&quot;")
 }
 
-/// The beginning of an output, without the margin that a wide table has, and how much more there was.
-fn clipped(output: &str, texts: &Texts) -> String {
-    let more = output.lines().count().saturating_sub(LINES);
-    let lines = || output.lines().take(LINES);
-    let margin = |line: &str| line.len() - line.trim_start_matches(' ').len();
-    let margin = lines().filter(|line| !line.trim().is_empty()).map(margin).min().unwrap_or(0);
-    let shown =
-        lines().map(|line| line.get(margin..).unwrap_or_default()).collect::<Vec<_>>().join("\n");
-    match more {
-        0 => shown,
-        n => {
-            format!("{shown}\n{}", texts.with("report-more-lines", &[("n", FluentValue::from(n))]))
-        }
-    }
-}
-
-/// `2026-12-17`, where the clock is `offset` seconds ahead of Greenwich.
+/// Formats a Unix time as `2026-12-17` in the time zone `offset` seconds ahead of UTC.
 fn day(seconds: u64, offset: i64) -> String {
     let (year, month, day) = civil(seconds.saturating_add_signed(offset) / 86400);
     format!("{year}-{month:02}-{day:02}")
 }
 
-/// `2026-12-17 10:05`.
+/// Formats a Unix time as `2026-12-17 10:05`.
 fn moment(seconds: u64, offset: i64) -> String {
     let local = seconds.saturating_add_signed(offset);
     format!("{} {:02}:{:02}", day(seconds, offset), local / 3600 % 24, local / 60 % 60)

@@ -1,41 +1,60 @@
-//! The screen's own pictures of a step's turning points.
+//! Snapshots of the screen's diagrams at a step's turning points, for the appendix.
 
 use std::sync::Arc;
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
+use unicode_width::UnicodeWidthStr;
 
 use super::story;
+use crate::diagram::describe::describe;
+use crate::diagram::still;
+use crate::diagram::theme::{Depth, Paint, Theme};
 use crate::i18n::Texts;
 use crate::lab::Picture as About;
 use crate::lab::evidence::Evidence;
 use crate::raft::RaftEvent;
-use crate::tui::PaneId;
-use crate::tui::Ui;
-use crate::tui::panes::events::describe;
-use crate::tui::panes::ground;
-use crate::tui::scene::Scene;
-use crate::tui::theme::{Depth, Paint, Theme};
 use crate::world::{Event, What, World};
 
-/// How many pictures a step has at most.
-const MOST: usize = 2;
+/// The largest number of snapshots for one step.
+const LIMIT: usize = 2;
 
-/// A picture in both grounds, and what it shows.
+/// A diagram in both colour schemes.
 pub struct Picture {
-    /// By day and on paper.
+    /// For light screens and for paper.
     pub light: Buffer,
-    /// By night.
+    /// For dark screens.
     pub dark: Buffer,
     /// What had just happened.
     pub caption: String,
 }
 
-/// The pictures of a step in a lab that is about `about`. A cluster in which nothing turned looks as it did before.
+impl Picture {
+    /// Returns the diagram's characters, for formats without graphics.
+    pub(super) fn text(&self) -> String {
+        let row = |cells: &[Cell]| {
+            let mut width = 0;
+            // The cell after a wide character is part of that character.
+            let is_visible = |symbol: &&str| std::mem::replace(&mut width, symbol.width()) < 2;
+            cells
+                .iter()
+                .map(Cell::symbol)
+                .filter(is_visible)
+                .collect::<String>()
+                .trim_end()
+                .to_owned()
+        };
+        let columns = usize::from(self.light.area.width).max(1);
+        self.light.content.chunks(columns).map(row).collect::<Vec<_>>().join("\n")
+    }
+}
+
+/// Returns the snapshots of a step in a lab whose diagram is `about`. A cluster without a turning
+/// point gets none, because it looks as it did before.
 pub fn of(evidence: &Evidence, about: Option<About>, texts: &Texts) -> Vec<Picture> {
     let Some(about) = about else { return Vec::new() };
     let picture = |(mut world, event): (World, Option<Arc<Event>>)| {
-        // On the screen the command of a key stands beside the picture for a while; here it stands above.
+        // The screen shows the last command beside the diagram; the report lists it above.
         world.recent.retain(|event| !matches!(event.what, What::Command { .. }));
         Some(Picture {
             light: drawn(&world, about, texts, "light")?,
@@ -55,26 +74,24 @@ pub fn of(evidence: &Evidence, about: Option<About>, texts: &Texts) -> Vec<Pictu
             },
         })
     };
-    let turns = story::turns(evidence, MOST, about != About::Cluster).into_iter();
+    let turns = story::turns(evidence, LIMIT, about != About::Cluster).into_iter();
     turns
         .filter(|(_, event)| event.is_some() || about != About::Cluster)
         .filter_map(picture)
         .collect()
 }
 
-/// The picture without the empty rows at its end; nothing where the pane has but a line to say that there is nothing.
+/// Draws the diagram without its trailing empty rows. Returns `None` if it only says that there is
+/// nothing to show.
 fn drawn(world: &World, about: About, texts: &Texts, theme: &str) -> Option<Buffer> {
-    // A cluster and the bricks of a volume fill what they get; a list takes the rows that it needs.
+    // Clusters and bricks expand to fill their area, whereas a list takes only the rows it needs.
     let fills = about == About::Cluster || world.volume.latest().is_some();
     let (width, height) = (80, if fills { 20 } else { 60 });
-    let ui = Ui::new(*texts, Theme::new(theme, Depth::Full), (width, height), world.at);
-    let scene = Scene::new(world, &ui);
-    let area = Rect::new(0, 0, width, height);
-    let mut buffer = Buffer::empty(area);
-    ground(&scene, area, &mut buffer, Paint::Pane);
-    let ground = buffer.content[0].bg;
-    (PaneId::of(about).pane().draw)(&scene, area, &mut buffer);
-    let is_full = |cell: &Cell| (cell.symbol(), cell.bg) != (" ", ground);
+    let theme = Theme::new(theme, Depth::Full);
+    let background = theme.on(Paint::Text, Paint::Pane).bg.unwrap_or_default();
+    let mut buffer = still(world, about, *texts, theme, (width, height));
+    let area = buffer.area;
+    let is_full = |cell: &Cell| (cell.symbol(), cell.bg) != (" ", background);
     let last = buffer.content.chunks(width.into()).rposition(|row| row.iter().any(is_full))?;
     let height = u16::try_from(last + 2).map_or(height, |rows| rows.min(height));
     buffer.resize(Rect { height, ..area });

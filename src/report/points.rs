@@ -1,12 +1,15 @@
-//! The marks, by one rule.
+//! The scoring rule.
 //!
-//! A passed step gives its points. Each hint that was opened takes a tenth of them. Second tries cost nothing, and neither
-//! does a prediction that came out otherwise. A step that the machine showed gives none; done by oneself after that, half.
-//! Beginning anew takes nothing of this back. A step is passed if the book has a page for it and the checks, looking at the
-//! evidence of that page, find it passed: what a progress file says counts for nothing. Where the lab was changed since, and its
-//! checks see it otherwise, what the student's own edition found counts.
+//! * A passed step earns its points, less a tenth for each hint that was opened.
+//! * Retries and wrong predictions cost nothing.
+//! * A step that the program demonstrated earns nothing, or half if the student then does it.
+//! * Restarting a step undoes none of these deductions.
 //!
-//! What a student explains in own words is no program's to judge: a person gives the points for it.
+//! A step is passed if the evidence log has a record of it and the step's checks pass on that
+//! evidence. Progress files earn nothing. If the lab has changed and its new checks fail, the
+//! result from the student's version of the lab counts.
+//!
+//! The teacher grades the essays by hand.
 
 use super::hand_in::HandIn;
 use crate::lab::check::CheckResult;
@@ -14,25 +17,27 @@ use crate::lab::evidence::Page;
 use crate::lab::progress::State;
 use crate::lab::{Lab, Step};
 
-/// How a step stands.
+/// The result of a step.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Standing {
     /// Not passed.
     Open,
-    /// The machine showed it.
+    /// The program demonstrated it.
     Shown,
-    /// Passed, and its evidence holds.
+    /// Passed, and the evidence confirms it.
     Passed,
-    /// Said to be passed, but the evidence says otherwise: what the first check found that fails.
+    /// Recorded as passed, but a check fails on the evidence. Holds the first failure.
     Refuted(Box<CheckResult>),
-    /// Its page was changed after it was written.
+    /// Its record was changed after it was written.
     Edited,
-    /// Passed in another edition of the lab, and the checks of this one do not see it.
+    /// Passed in another version of the lab; this version's checks fail on the evidence.
     Edition,
+    /// Passed according to the progress file, but without evidence, as in format version 1.
+    NoEvidence,
 }
 
 impl Standing {
-    /// Its name in grades, in the page's style and in the texts.
+    /// Returns the name used in grades, style sheets and message ids.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Open => "open",
@@ -41,33 +46,52 @@ impl Standing {
             Self::Refuted(_) => "refuted",
             Self::Edited => "edited",
             Self::Edition => "edition",
+            Self::NoEvidence => "no_evidence",
         }
     }
 
-    /// Whether it gives points.
+    /// Returns true if the step earns points.
     pub fn is_passed(&self) -> bool {
         matches!(self, Self::Passed | Self::Edition)
     }
 }
 
-/// How the step stands in a hand-in.
+/// Returns the result of a step in a submission.
 pub fn standing(hand_in: &HandIn, lab: &Lab, step: &Step) -> Standing {
     match hand_in.page(&lab.id, &step.id) {
         None if hand_in.is_edited(&lab.id, &step.id) => Standing::Edited,
+        None if is_passed_in_progress(hand_in, lab, step) => Standing::NoEvidence,
         None => Standing::Open,
         Some(page) if page.record.state == State::Shown => Standing::Shown,
-        Some(page) => {
-            let found = page.evidence.judge(lab, step, &page.record, page.seed);
-            match found.into_iter().find(|result| !result.passed) {
-                None => Standing::Passed,
-                Some(_) if page.edition != lab.edition => Standing::Edition,
-                Some(result) => Standing::Refuted(Box::new(result)),
-            }
-        }
+        Some(page) => judge(page, lab, step),
     }
 }
 
-/// What a step gives, in tenths of a point.
+/// Repeats a step's checks on a record of it.
+pub(super) fn judge(page: &Page, lab: &Lab, step: &Step) -> Standing {
+    let found = page.evidence.judge(lab, step, &page.record, page.seed);
+    match found.into_iter().find(|result| !result.passed) {
+        None => Standing::Passed,
+        Some(_) if page.edition != lab.edition => Standing::Edition,
+        Some(result) => Standing::Refuted(Box::new(result)),
+    }
+}
+
+fn is_passed_in_progress(hand_in: &HandIn, lab: &Lab, step: &Step) -> bool {
+    let record = hand_in.cover.labs.get(&lab.id).and_then(|record| record.steps.get(&step.id));
+    // A restarted step is new again, but keeps the time at which it was passed.
+    record.is_some_and(|record| {
+        record.state == State::Passed || record.passed_at.is_some() && record.state != State::Shown
+    })
+}
+
+/// Rounds points to two decimals, which is what gradebooks show.
+pub(crate) fn rounded(points: f64) -> f64 {
+    // Adding zero turns -0, the sum of no floats, into 0.
+    (points * 100.0).round() / 100.0 + 0.0
+}
+
+/// Returns what a step earns, in tenths of a point.
 pub fn tenths(standing: &Standing, step: &Step, page: Option<&Page>) -> u32 {
     let Some(record) = page.map(|page| &page.record).filter(|_| standing.is_passed()) else {
         return 0;
@@ -76,7 +100,7 @@ pub fn tenths(standing: &Standing, step: &Step, page: Option<&Page>) -> u32 {
     step.points * most.saturating_sub(u32::try_from(record.hints).unwrap_or(u32::MAX))
 }
 
-/// Tenths of a point, given and to be had, as one writes them: `13.5 / 20`.
+/// Formats earned and possible tenths of a point as `13.5 / 20`.
 pub fn points((given, most): (u32, u32)) -> String {
     format!("{} / {}", f64::from(given) / 10.0, f64::from(most) / 10.0)
 }

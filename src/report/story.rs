@@ -1,22 +1,22 @@
-//! What happened, told from the events of a step: the sentences that one would tell, and the worlds at its turning points.
+//! Extracts a step's commands, its timeline and its turning points from its events.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::container::ContainerEvent;
+use crate::diagram::describe::describe;
 use crate::i18n::Texts;
 use crate::lab::evidence::Evidence;
 use crate::raft::{EntryView, RaftEvent, Role};
-use crate::tui::panes::events::describe;
 use crate::union::UnionEvent;
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, Process, lived};
 use crate::world::{Event, What, World};
 
-/// How many sentences a step's story has at most.
-const MOST: usize = 10;
+/// The largest number of sentences in a step's timeline, not counting deciding events.
+const SENTENCE_LIMIT: usize = 10;
 
-/// One sentence of a story.
+/// One line of a timeline.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sentence {
     /// Seconds since the step began.
@@ -25,90 +25,150 @@ pub struct Sentence {
     pub what: String,
 }
 
-/// What was typed, and what came of it.
+/// A command and its output.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Typed {
-    /// The prompt before it; in a container it begins with the container's name.
+    /// The prompt, which starts with the container's name inside a container.
     pub prompt: String,
     pub line: String,
     pub output: String,
 }
 
-/// The commands of the step, in order: those of the shell, and those that were asked for by a key of the screen. Slips are left out.
+/// A command with what the report needs to know to select it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Command {
+    pub typed: Typed,
+    pub succeeded: bool,
+    /// Whether it was mistyped, or only showed help.
+    pub is_slip: bool,
+    /// Whether the short report shows it.
+    pub is_key: bool,
+}
+
+/// Returns the step's commands in order, without slips and immediate repetitions.
 pub fn typed(events: &[Arc<Event>], texts: &Texts) -> Vec<Typed> {
-    let one = |event: &Arc<Event>| match &event.what {
-        What::Typed { line, folder, status, output, .. } => {
-            let line = line.strip_prefix("clear;").unwrap_or(line).trim();
-            let again =
-                if event.who == "check" { texts.get("report-typed-again") } else { String::new() };
-            let host = folder.split_once(":/").map_or("", |(host, _)| host);
-            let (prompt, line, output) =
-                (format!("{host}$"), format!("{line}{again}"), output.trim_end());
-            (!is_slip(&line, *status, output)).then(|| Typed {
-                prompt,
-                line,
-                output: output.into(),
-            })
-        }
-        What::Command { text, by, refused } if by == "screen" => Some(Typed {
-            prompt: "$".into(),
-            line: format!("lab {text}"),
-            output: refused.clone().unwrap_or_default(),
-        }),
-        _ => None,
-    };
-    let mut typed: Vec<_> = events.iter().filter_map(one).collect();
+    let commands = commands(events, texts).into_iter().filter(|command| !command.is_slip);
+    let mut typed: Vec<_> = commands.map(|command| command.typed).collect();
     typed.dedup();
     typed
 }
 
-/// Whether a line tells nobody anything: it was mistyped, or only showed the student something that is not kept. What was refused, or
-/// hung until it was given up, may be the point.
-fn is_slip(line: &str, status: i32, output: &str) -> bool {
-    let is_mistyped = || [": cd: ", "sage:", "--help"].iter().any(|told| output.contains(told));
-    let is_for_oneself = ["clear", "--help", "| less"].iter().any(|end| line.ends_with(end));
-    is_for_oneself || [126, 127].contains(&status) || status != 0 && is_mistyped()
+/// Returns all commands of a step: those typed in the shell, and those run by a key of the screen.
+pub(crate) fn commands(events: &[Arc<Event>], texts: &Texts) -> Vec<Command> {
+    let command = |event: &Arc<Event>| match &event.what {
+        What::Typed { line, folder, status, output, .. } => {
+            let line = line.strip_prefix("clear;").unwrap_or(line).trim();
+            let remark =
+                if event.who == "check" { texts.get("report-typed-again") } else { String::new() };
+            let host = folder.split_once(":/").map_or("", |(host, _)| host);
+            let (prompt, line, output) =
+                (format!("{host}$"), format!("{line}{remark}"), output.trim_end());
+            let is_slip = is_slip(&line, *status, output);
+            let typed = Typed { prompt, line, output: output.into() };
+            Some(Command { typed, succeeded: *status == 0, is_slip, is_key: false })
+        }
+        What::Command { text, by, refused } if by == "screen" => {
+            let output = refused.clone().unwrap_or_default();
+            let typed = Typed { prompt: "$".into(), line: format!("lab {text}"), output };
+            Some(Command { typed, succeeded: refused.is_none(), is_slip: false, is_key: false })
+        }
+        _ => None,
+    };
+    events.iter().filter_map(command).collect()
 }
 
-/// The story of the step: what happened to somebody again and again once, and of a long one its beginning and its end.
+/// Returns true if a command was mistyped, or only showed the student something that is not
+/// recorded. Other failures are kept, because a refusal or a hang may be the point of the step.
+fn is_slip(line: &str, status: i32, output: &str) -> bool {
+    let is_mistyped = || [": cd: ", "sage:", "--help"].iter().any(|text| output.contains(text));
+    let is_lookup = ["clear", "--help", "| less"].iter().any(|end| line.ends_with(end));
+    is_lookup || [126, 127].contains(&status) || status != 0 && is_mistyped()
+}
+
+/// Returns the timeline of a step. Repeated events appear once, and nodes that do the same thing
+/// share a line. A long timeline is cut in the middle, but keeps its deciding events.
 pub fn sentences(evidence: &Evidence, texts: &Texts) -> Vec<Sentence> {
-    let mut told = BTreeMap::new();
-    let sentence = |event: &Arc<Event>| {
-        let (who, what) = (event.who.clone(), describe(texts, event).1);
-        let after = event.at.saturating_sub(evidence.start.at) / 1_000_000;
-        // That an entry is committed one node says after the other; the first is the leader.
-        let is_committed = matches!(event.what, What::Raft(RaftEvent::Committed { .. }));
-        let by = if is_committed { what.clone() } else { who.clone() };
-        let again = told.insert(by, what.clone()).as_ref() == Some(&what);
-        (!again).then_some(Sentence { after, who, what })
-    };
-    let mut story: Vec<_> = lived(&evidence.events)
-        .filter(|event| is_telling(&event.what))
-        .filter_map(sentence)
+    let mut latest = BTreeMap::new();
+    let mut leaders: BTreeSet<_> = evidence
+        .start
+        .raft
+        .nodes
+        .iter()
+        .filter(|(_, node)| node.role == Role::Leader)
+        .map(|(name, _)| name)
         .collect();
-    if story.len() > MOST {
-        let gap = Sentence { who: String::new(), what: "…".into(), ..story[MOST / 2].clone() };
-        story.splice(MOST / 2..story.len() - MOST / 2, [gap]);
+    let mut story: Vec<(Sentence, bool)> = Vec::new();
+    for event in lived(&evidence.events) {
+        let steps_down = match event.what {
+            What::Raft(RaftEvent::State { role: Role::Leader, .. }) => {
+                leaders.insert(&event.who);
+                false
+            }
+            What::Raft(RaftEvent::State { .. }) => leaders.remove(&event.who),
+            _ => false,
+        };
+        if !(steps_down || is_notable(&event.what)) {
+            continue;
+        }
+        let (who, what) = (event.who.clone(), describe(texts, event).1);
+        // Every node reports a commit; the first to do so is the leader.
+        let is_commit = matches!(event.what, What::Raft(RaftEvent::Committed { .. }));
+        let subject = if is_commit { what.clone() } else { who.clone() };
+        if latest.insert(subject, what.clone()).as_ref() == Some(&what) {
+            continue;
+        }
+        match story.last_mut() {
+            Some((last, _)) if last.what == what => last.who += &format!(", {who}"),
+            _ => {
+                let after = event.at.saturating_sub(evidence.start.at) / 1_000_000;
+                story.push((Sentence { after, who, what }, steps_down || is_deciding(&event.what)));
+            }
+        }
     }
+    let middle = SENTENCE_LIMIT / 2..story.len().saturating_sub(SENTENCE_LIMIT / 2);
+    let shorten = |(index, (sentence, is_deciding)): (usize, (Sentence, bool))| match middle
+        .contains(&index)
+        && !is_deciding
+    {
+        true => Sentence { who: String::new(), what: GAP.into(), ..sentence },
+        false => sentence,
+    };
+    let mut story: Vec<_> = story.into_iter().enumerate().map(shorten).collect();
+    story.dedup_by(|a, b| a.what == GAP && b.what == GAP);
     story
 }
 
-/// Whether the nodes had begun anew since the step before: their terms and logs are others.
+/// Marks where a timeline was cut.
+const GAP: &str = "…";
+
+fn is_deciding(what: &What) -> bool {
+    match what {
+        What::Raft(RaftEvent::Vote { why, .. }) => why == "log_not_up_to_date",
+        What::Raft(RaftEvent::State { role, .. }) => *role == Role::Leader,
+        What::Raft(RaftEvent::Truncated { .. }) | What::Volume(VolumeEvent::SplitBrain { .. }) => {
+            true
+        }
+        _ => false,
+    }
+}
+
+/// Returns true if the cluster was replaced since the previous step, so that terms and logs start
+/// again.
 pub fn is_new_cluster(evidence: &Evidence, before: &Evidence) -> bool {
     let began = |world: &World| world.raft.eras.first().map(|era| era.from);
     began(&evidence.start).is_some_and(|now| began(&before.after(usize::MAX)) != Some(now))
 }
 
-/// Whether one would tell it: elections, what becomes of a write, what is lost, who died, what a union or a volume does to a file. What was typed
-/// speaks for itself.
-fn is_telling(what: &What) -> bool {
+/// Returns true for the events that belong in a timeline: elections, the fate of a write, lost
+/// entries, crashes, and what a union or volume does to a file. Commands are shown separately.
+fn is_notable(what: &What) -> bool {
     match what {
         What::Process(Process::Started { role, .. }) => role == "node" || role == "brick",
         What::Process(Process::Ended { how }) => how.starts_with("killed"),
         What::Process(Process::Paused | Process::Resumed) => true,
         What::Raft(RaftEvent::State { role, .. }) => *role != Role::Follower,
         What::Raft(RaftEvent::Appended { entries }) => entries.iter().any(is_command),
-        // The first entry of a log is a leader's own.
+        // A log's first entry is the leader's no-op.
         What::Raft(RaftEvent::Committed { index: 2.. }) => true,
         What::Raft(raft) => {
             matches!(
@@ -142,15 +202,18 @@ fn is_telling(what: &What) -> bool {
     }
 }
 
-/// Whether a client wrote it, and not a new leader.
+/// Returns true if a client wrote the entry, as opposed to a new leader's no-op.
 fn is_command(entry: &EntryView) -> bool {
     entry.text != "no-op"
 }
 
-/// The worlds at the step's turning points, oldest first, at most `most`, and what turned: the last of each kind of turn, rare
-/// ones first if there are too many. What is thrown away is shown while it is still there. The end
-/// is shown where nothing turned, and of what is `stored`, for what the disks hold is sure only there; who died is seen when the
-/// line that did it has ended.
+/// Returns the world's state at up to `most` turning points of the step, oldest first, each with
+/// its event.
+///
+/// The last turning point of each kind is used, and rare kinds take precedence. A truncated entry
+/// is shown while it still exists. The final state is included if nothing else is, and always for
+/// `stored` data, because the disks are read only at the end. A killed process is shown once the
+/// command that killed it has finished.
 pub fn turns(evidence: &Evidence, most: usize, stored: bool) -> Vec<(World, Option<Arc<Event>>)> {
     let events = &evidence.events;
     let mut last: Vec<(u8, usize)> = Vec::new();
@@ -180,11 +243,11 @@ pub fn turns(evidence: &Evidence, most: usize, stored: bool) -> Vec<(World, Opti
         .collect()
 }
 
-/// From this kind on a turn is what few steps have.
+/// Turning points of this kind and above occur in few steps.
 const RARE: u8 = 4;
 
-/// The kind of turn that this is in the `world` of then, if it is one. A write turns the last time when it is committed, or
-/// else where it hangs.
+/// Returns the kind of turning point that `event` is in `world`, if any. A write's last turning
+/// point is its commit, or its append if it is never committed.
 fn turn(world: &World, event: &Event) -> Option<u8> {
     match &event.what {
         What::Raft(RaftEvent::State { role: Role::Leader, .. }) => Some(0),

@@ -1,7 +1,8 @@
-//! A piece of the screen as a drawing.
+//! Converts terminal cells to SVG.
 //!
-//! The screen draws into cells; here the same cells become SVG: a rectangle for each ground, a text for each run of one
-//! colour. It is drawn twice, light and dark, and each colour is a class with both values, so that the page decides.
+//! Each run of one background becomes a rectangle, and each run of one colour a text element. The
+//! cells come in a light and a dark version. Each pair of colours becomes a CSS class, so the page
+//! chooses the scheme.
 
 use std::fmt::Write as _;
 
@@ -11,10 +12,10 @@ use unicode_width::UnicodeWidthStr;
 
 use super::escaped;
 
-/// Width and height of a cell, in the drawing's own unit.
+/// The width and height of a cell, in SVG units.
 const CELL: (usize, usize) = (8, 17);
 
-/// The pairs of colours that the drawings of a page use; a colour's place is its class.
+/// The pairs of light and dark colours that a page uses. A pair's index is its class.
 #[derive(Debug, Default)]
 pub struct Palette(Vec<(Color, Color)>);
 
@@ -27,7 +28,8 @@ impl Palette {
         })
     }
 
-    /// The classes as style rules: on paper and by day the light colours, by night the dark ones.
+    /// Returns the style rules: the light colours by default and on paper, the dark ones on dark
+    /// screens.
     pub fn css(&self) -> String {
         let rules = |pick: fn(&(Color, Color)) -> Color| {
             self.0.iter().enumerate().fold(String::new(), |mut css, (i, pair)| {
@@ -50,36 +52,38 @@ fn hex(color: Color) -> String {
     }
 }
 
-/// The same picture in light and in dark colours, as one drawing. `about` is what a screen reader says.
+/// Returns one SVG image of a diagram's light and dark versions. `about` is its label for screen
+/// readers.
 pub fn svg(light: &Buffer, dark: &Buffer, about: &str, palette: &mut Palette) -> String {
     let (columns, rows) = (usize::from(light.area.width), usize::from(light.area.height));
     let size = (columns * CELL.0, rows * CELL.1);
     let about = escaped(about);
     let mut svg =
         format!("<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{about}\">", size.0, size.1);
-    // What has the ground of the first cell is painted once.
-    let ground = (colours(&light.content[0]).1, colours(&dark.content[0]).1);
-    if ground.0 != Color::Reset {
+    // The first cell's background is painted once, for the whole image.
+    let background = (colours(&light.content[0]).1, colours(&dark.content[0]).1);
+    if background.0 != Color::Reset {
         let _ = write!(
             svg,
             "<path class=\"c{} f\" d=\"M0 0h{}v{}H0z\"/>",
-            palette.class(ground.0, ground.1),
+            palette.class(background.0, background.1),
             size.0,
             size.1
         );
     }
     for row in 0..rows {
-        let cells = |buffer: &Buffer| whole(&buffer.content[row * columns..(row + 1) * columns]);
+        let cells =
+            |buffer: &Buffer| joined_cells(&buffer.content[row * columns..(row + 1) * columns]);
         let cells: Vec<(Cell, Cell)> = cells(light).into_iter().zip(cells(dark)).collect();
-        grounds(&mut svg, &cells, row * CELL.1, ground, palette);
+        backgrounds(&mut svg, &cells, row * CELL.1, background, palette);
         texts(&mut svg, &cells, row * CELL.1, palette);
     }
     svg + "</svg>"
 }
 
-/// A row in which the cell behind a wide character, which the screen leaves blank, belongs to that character; and without
-/// the quarters of a cell that round a box's corners on the screen.
-fn whole(row: &[Cell]) -> Vec<Cell> {
+/// Returns a row in which the empty cell after a wide character has that character's style, and
+/// without the quadrant characters that round a box's corners on the screen.
+fn joined_cells(row: &[Cell]) -> Vec<Cell> {
     let mut row = row.to_vec();
     for i in 0..row.len() {
         if i > 0 && row[i - 1].symbol().width() > 1 {
@@ -92,13 +96,13 @@ fn whole(row: &[Cell]) -> Vec<Cell> {
     row
 }
 
-/// A cell's colours: text and ground.
+/// Returns a cell's foreground and background colours.
 fn colours(cell: &Cell) -> (Color, Color) {
-    let turned = cell.modifier.contains(Modifier::REVERSED);
-    if turned { (cell.bg, cell.fg) } else { (cell.fg, cell.bg) }
+    let is_reversed = cell.modifier.contains(Modifier::REVERSED);
+    if is_reversed { (cell.bg, cell.fg) } else { (cell.fg, cell.bg) }
 }
 
-/// Where the runs of equal `key` begin and end.
+/// Returns the start and end of each run of cells with an equal `key`.
 fn runs<K: PartialEq>(
     cells: &[(Cell, Cell)],
     key: impl Fn(&(Cell, Cell)) -> K,
@@ -109,7 +113,7 @@ fn runs<K: PartialEq>(
     })
 }
 
-fn grounds(
+fn backgrounds(
     svg: &mut String,
     cells: &[(Cell, Cell)],
     y: usize,
@@ -121,7 +125,7 @@ fn grounds(
         if light != Color::Reset && (light, dark) != whole {
             let (class, x, width) =
                 (palette.class(light, dark), from * CELL.0, (to - from) * CELL.0);
-            // A hair more than the cell, or the page shows through between the rows.
+            // Slightly taller than the cell, or the page would show between the rows.
             let _ = write!(
                 svg,
                 "<path class=\"c{class} f\" d=\"M{x} {y}h{width}v{}h-{width}z\"/>",
@@ -160,7 +164,7 @@ mod tests {
 
     use super::{Palette, svg};
 
-    /// One colour is one text, whatever its letters are, and nothing that was typed becomes markup.
+    /// A run of one colour is one text element, and typed text never becomes markup.
     #[test]
     fn cells_become_a_drawing() {
         let drawn = |ink| {

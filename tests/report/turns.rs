@@ -1,20 +1,21 @@
-//! What a report shows and tells of a step's turning points.
+//! Tests of a step's commands, timeline and turning points.
 
 use std::sync::Arc;
 
+use terrarium::i18n::Texts;
 use terrarium::lab::evidence::Evidence;
-use terrarium::raft::{EntryView, RaftEvent};
+use terrarium::raft::{EntryView, RaftEvent, Role};
 use terrarium::report::story;
-use terrarium::tui::text::Texts;
 use terrarium::world::disks::DiskContents;
 use terrarium::world::event::Process;
 use terrarium::world::{Event, What};
 
-use super::typed;
+use crate::class::typed;
 
-/// A picture shows what came of the line in which something turned, such as who dies with a server; and the end what was read last.
+/// A snapshot shows the state after the command that caused the turning point, and the last one
+/// shows the last disk scan.
 #[test]
-fn a_picture_is_of_what_it_says() {
+fn a_snapshot_matches_its_caption() {
     let ended = || What::Process(Process::Ended { how: "killed by SIGKILL".into() });
     let found = |name: &str| What::Disk(DiskContents::Containers { names: vec![name.into()] });
     let whats = [
@@ -40,7 +41,7 @@ fn a_picture_is_of_what_it_says() {
         .map(|(world, _)| world.container.containers.keys().cloned().collect::<String>());
     assert_eq!(containers.collect::<Vec<_>>(), ["", "late"]);
     assert_eq!(seen[0].0.seq, 3, "the line has ended");
-    // What is thrown away is still there, and a write, which most steps have, makes room for it.
+    // A truncated entry is shown while it exists, and takes precedence over an ordinary write.
     let written = |index| {
         let entry = EntryView { index, term: 1, text: "SET x 1".into() };
         What::Raft(RaftEvent::Appended { entries: vec![entry] })
@@ -63,7 +64,7 @@ fn a_picture_is_of_what_it_says() {
         [2, 4]
     );
     assert_eq!(seen[1].0.seq, 3, "it is still there");
-    // What happens again is told again, but not the same thing twice in a row.
+    // An event that recurs is listed again, but not twice in a row.
     let again =
         [Process::Resumed, Process::Paused, Process::Resumed, Process::Resumed].map(What::Process);
     let events = std::iter::once(ended()).chain(again).enumerate().map(event).collect();
@@ -71,7 +72,7 @@ fn a_picture_is_of_what_it_says() {
     assert_eq!(story.len(), 4, "{story:?}");
 }
 
-/// A marker reads what was done and where, and not what was mistyped or looked up.
+/// Mistyped commands and requests for help are left out.
 #[test]
 fn slips_are_left_out() {
     let typed = |(seq, (line, folder, status, output)): (usize, (&str, &str, i32, &str))| {
@@ -96,15 +97,15 @@ fn slips_are_left_out() {
         ("touch /moon", "web:/", 1, "touch: /moon: Read-only file system"),
     ];
     let typed: Vec<_> = lines.into_iter().enumerate().map(typed).collect();
-    let told = story::typed(&typed, &Texts::new("en"));
-    let told: Vec<_> =
-        told.iter().map(|typed| format!("{} {}", typed.prompt, typed.line)).collect();
-    assert_eq!(told, ["$ lxc-attach web", "web$ touch /moon"]);
+    let shown = story::typed(&typed, &Texts::new("en"));
+    let shown: Vec<_> =
+        shown.iter().map(|typed| format!("{} {}", typed.prompt, typed.line)).collect();
+    assert_eq!(shown, ["$ lxc-attach web", "web$ touch /moon"]);
 }
 
-/// A write that nobody commits is shown where it hangs; a new leader's own entry is no turn.
+/// An uncommitted write is shown when it is appended. A leader's no-op is not a turning point.
 #[test]
-fn a_write_is_shown_where_it_hangs() {
+fn an_uncommitted_write_is_shown_when_appended() {
     let entry = |index, text: &str| RaftEvent::Appended {
         entries: vec![EntryView { index, term: 1, text: text.into() }],
     };
@@ -131,4 +132,26 @@ fn a_write_is_shown_where_it_hangs() {
             [shown]
         );
     }
+}
+
+#[test]
+fn a_long_timeline_keeps_the_step_down() {
+    let state = |term, role| {
+        let why = "higher_term".into();
+        What::Raft(RaftEvent::State { term, role, voted_for: None, leader: None, why })
+    };
+    let noise =
+        || [Process::Paused, Process::Resumed].into_iter().cycle().take(20).map(What::Process);
+    let whats = noise()
+        .chain([state(1, Role::Leader)])
+        .chain(noise())
+        .chain([state(7, Role::Follower)])
+        .chain(noise());
+    let event = |(seq, what): (u64, What)| {
+        Arc::new(Event { seq, id: seq.to_string(), who: "n1".into(), at: seq, cause: None, what })
+    };
+    let evidence =
+        Evidence { events: (1..).zip(whats).map(event).collect(), ..Evidence::default() };
+    let story = story::sentences(&evidence, &Texts::new("en"));
+    assert!(story.len() < 16 && story.iter().any(|line| line.what.contains('7')), "{story:?}");
 }

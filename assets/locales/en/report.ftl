@@ -1,161 +1,448 @@
-# The report, submissions and grading.
-
-report-inside = a lab's world forgets what is written here: leave it first (Esc q, or exit)
-report-writes = Your report is being written.
-report-written = Your report: { $file }. To hand it in: terrarium submit
-report-not-ours = { $file } is there already, and Terrarium did not write it; name another file with --out
-report-hand-in = To hand it in: `terrarium submit` writes one file with your evidence.
-report-title = Homework report
+# The report's text.
+report-title = Lab Report
 report-name = Name
 report-number = Student number
+report-class = Class
+report-course = Course
+report-teacher = Teacher
 report-date = Date
 report-points = Points
-report-explained = Own words
+report-explained = Essays
 report-of = { $n } of { $of }
-report-steps = { $done } of { $of } steps
-report-not-attempted = Not attempted
 report-between = , { "" }
-report-more = Further labs
 report-row = { $label }: { $value }
-report-to-write = Told in your own words: { $n } of { $of } labs that ask for it. `terrarium explain` shows which, and `terrarium explain LAB` opens one in your editor.
-report-prints = Printing to PDF with { $printer }; that takes some seconds.
-report-no-printer = nothing here prints to PDF (looked for { $names }); open the page in a browser and print it
-report-passed = Passed
+report-label = { $label }:{ " " }
+report-sentence = { $text }.{ " " }
+report-summary = Summary
+report-summary-note = Essays written: { $essays }. The teacher grades the essays separately.
+report-column-lab = Lab
+report-column-steps = Steps passed
+report-column-answers = Right at the first try
+report-column-time = Time
+report-column-who = Process
+report-column-event = Event
+report-total = Total
+report-not-counted = not counted
+report-part = Question { $n }: { $question }
+report-more = Other labs
+report-aim = Aim
+report-setup = Set-up
+report-setup-nodes = A Raft cluster of { $n } nodes, each a separate process
+report-setup-volumes = GlusterFS { $n ->
+        [one] volume
+       *[other] volumes
+    } { $items }
+report-setup-volume = `{ $name }` (bricks: { $bricks }, replicas: { $copies })
+report-setup-unions = Union { $n ->
+        [one] mount
+       *[other] mounts
+    } at { $items }
+report-setup-union = `{ $name }` (branches: { $branches })
+report-setup-containers = LXC { $n ->
+        [one] container
+       *[other] containers
+    } { $items }
+report-setup-values = My parameters are { $items }
+report-result = Result
+report-failed = Check failed
+report-essay = My explanation
 report-not-written = Not written
-report-whole = That would be somebody's hand-in. The report on all your labs: terrarium report
-report-nobody = Your name is missing: terrarium report --name "Ada Lovelace"
-report-shown = Shown by the program
-report-was-shown = after the program had shown it (half)
-report-open = Begun, not passed
-report-refuted = Not shown by its evidence
-report-edited = Changed after it was written
-report-edition = Passed, before the lab was changed
-report-hints = { $n ->
-    [one] one hint (−1/10)
-   *[other] { $n } hints (−{ $n }/10)
-}
-report-cut = After the cut
+report-not-attempted = Not attempted
+report-passed = Passed
+report-shown = Demonstrated by the program
+report-was-shown = done after a demonstration (half points)
+report-open = Started, not passed
+report-refuted = Not supported by the evidence
+report-edited = Evidence was edited
+report-edition = Passed in an earlier version of the lab
+report-no_evidence = Passed, but no evidence was recorded
+report-redo-for-evidence = Early releases of Terrarium did not record evidence. Restart this step and pass it again to earn its points.
+report-redone = redone
+report-hints = { $n } { $n ->
+        [one] hint
+       *[other] hints
+    } (−{ $n }/10)
+report-figure = Figure { $n }. { $title }.
+report-figure-new-cluster = (New cluster.)
+report-figure-omitted = { $n } minor { $n ->
+        [one] row is
+       *[other] rows are
+    } omitted.
+report-figure-legend = Time runs downwards. Solid arrows are requests, dashed arrows are replies, and a thick lane is a leader or candidate. Heartbeats are omitted.
+report-table = Table { $n }. { $title }
+report-more-lines = [… { $n } more { $n ->
+        [one] line
+       *[other] lines
+    }]
+report-said = I predicted
+report-as-said = I predicted correctly
+report-looked-up = I answered
+report-was = Outcome
+report-not-yet = Not yet observed
+report-typed-again = { "   # repeated by the program when the lab was reopened" }
+report-appendix = Appendix: transcript
+report-left-out = The student left out { $n } { $n ->
+        [one] command
+       *[other] commands
+    }.
+report-new-cluster = a new cluster starts
+report-cut = After the link was cut
 report-before = Just before: { $what }
 report-end = At the end of the step
-report-more-lines = … { $n ->
-    [one] one more line
-   *[other] { $n } more lines
-}
-report-said = I predicted
-report-as-said = As I predicted
-report-looked-up = I answered
-report-typed-again = {"   # typed again by the program, when I came back"}
-report-was = It was
-report-not-yet = It has not happened
-report-foot = Written by Terrarium { $version } from the run itself; each step is shown as it was first passed. Seal { $seal }
+report-foot = Generated by Terrarium { $version } from the recorded run. Evidence hash: { $seal }
 
-submit-nobody = nobody would know whose it is: first join your course, with `terrarium course join KEY NUMBER`. Your teacher gives you the KEY, NUMBER is your student number; the name that you gave to `terrarium report` stays (without one, add `--name NAME`)
-submit-holds =
-    { $file } will hold, of { $who }:
-      · the report, to read;
-      · the evidence of { $steps ->
-        [one] one passed step
-       *[other] { $steps } passed steps
-    }: what happened in the labs' worlds, your answers, how many hints you opened;
-      · what you typed in the labs' shells ({ $typed ->
-        [one] once
-       *[other] { $typed } times
-    }), with the beginning of its output;
-      · your own words on { $words } of the { $asked } labs that ask for them.
-    Nothing else of this machine is in it, and nothing is sent.
-submit-nothing = You have not passed any step yet: as it is, this hand-in gives no points.
-submit-ask = Write it? [y/N]
-submit-written = This one file is your homework: hand it in where your teacher says, for instance on the course's platform.
+# Sequence diagrams. $who lists the nodes that a row is about, and $n counts them.
+sequence-client = client
+sequence-badge-leader = leader T{ $term }
+sequence-badge-candidate = cand. T{ $term }
+sequence-badge-follower = follower T{ $term }
+sequence-badge-killed = down
+sequence-badge-paused = paused
+sequence-badge-resumed = resumed
+sequence-badge-started = up
+sequence-killed = { $who } { $n ->
+        [one] crashes
+       *[other] crash
+    }
+sequence-paused = { $who } { $n ->
+        [one] is
+       *[other] are
+    } paused
+sequence-resumed = { $who } { $n ->
+        [one] resumes
+       *[other] resume
+    }
+sequence-started = { $who } { $n ->
+        [one] starts as a follower
+       *[other] start as followers
+    }
+sequence-candidate = { $who } { $n ->
+        [one] times out and becomes a candidate
+       *[other] time out and become candidates
+    } in term { $term }
+sequence-gives-up = { $who } { $n ->
+        [one] gives
+       *[other] give
+    } up and { $n ->
+        [one] follows
+       *[other] follow
+    } in term { $term }
+sequence-elected = { $who } wins with { $votes } votes and is the leader of term { $term }
+sequence-steps-down = { $who } { $n ->
+        [one] sees
+       *[other] see
+    } the higher term { $term } and { $n ->
+        [one] steps
+       *[other] step
+    } down
+sequence-resigns = { $who } { $n ->
+        [one] steps
+       *[other] step
+    } down in term { $term }
+sequence-request-vote = RequestVote from { $candidate } for term { $term }
+sequence-vote = { $who } { $n ->
+        [one] votes
+       *[other] vote
+    } for { $candidate }
+sequence-vote-lost = The reply from { $who } to { $candidate } is lost
+sequence-refuse-log = { $who } { $n ->
+        [one] refuses
+       *[other] refuse
+    } to vote: the log of { $candidate } is out of date
+sequence-refuse-voted = { $who } { $n ->
+        [one] refuses
+       *[other] refuse
+    } { $candidate }: already voted in term { $term }
+sequence-refuse-term = { $who } { $n ->
+        [one] refuses
+       *[other] refuse
+    } { $candidate }: its term is out of date
+sequence-asked = A client sends { $text } to { $who }
+sequence-forwarded = { $who } { $n ->
+        [one] forwards
+       *[other] forward
+    } the request to the leader, { $leader }
+sequence-answered = { $who } { $n ->
+        [one] answers
+       *[other] answer
+    } { $text }
+sequence-entries = { $n ->
+        [one] entry
+       *[other] entries
+    } { $indexes } (term { $terms }, { $text })
+sequence-appended = { $who } appends { $entries }
+sequence-append-entries = AppendEntries from { $leader }: { $entries }
+sequence-stored = { $who } { $n ->
+        [one] confirms
+       *[other] confirm
+    } the log up to entry { $index }
+sequence-committed = { $who } commits { $entries }
+sequence-truncated = { $who } { $n ->
+        [one] overwrites
+       *[other] overwrite
+    } { $entries }
+sequence-mismatch = { $who } { $n ->
+        [one] rejects
+       *[other] reject
+    } AppendEntries: no match at entry { $index }
+sequence-snapshot = A snapshot replaces the log of { $who } up to entry { $index }
+sequence-dropped = { $kind } from { $from } to { $who } is lost
+sequence-partition = Network partition: { $sides }
+sequence-held-between = Messages are held between { $sides }
+sequence-held = Messages are held and delivered by hand
+sequence-cut = Links cut: { $links }
+sequence-unreliable = The network delays, drops or duplicates messages
+sequence-healed = The network is restored
 
-course-is = You take part as { $who }.
-course-no-number = `{ $number }` is no student number: it has no digit
-course-key = With the course key `{ $key }`. Compare it with your teacher's: with another one the marker sees another course.
-course-none = You have joined no course. `terrarium course join KEY NUMBER --name NAME` does it; your teacher gives you the KEY.
-course-begun = These labs were begun before, with other names and values, which the marker will see: { $labs }. To have your own there, begin the lab anew (in it: Esc x, Enter) and do its steps again.
+# Tables of what a step changed.
+change-volume = Volume { $name }, before → after
+change-union = Union { $name }, before → after
+change-new-union = The new union { $name }
+change-containers = Containers, before → after
+change-more = { $caption }; { $n } more { $n ->
+        [one] row is
+       *[other] rows are
+    } not shown
+change-column-state = State
+change-column-root = Root file system
+change-column-layer = Writable layer
+change-process = brick process
+change-none = none
+change-up = up
+change-down = down
+change-folder = directory
+change-stale = stale
+change-split = split-brain
+change-missing = missing
+change-link = link file
+change-unknown = not in the volume
+change-visible = visible
+change-hidden = hidden
+change-whiteout = whiteout
 
-explain-empty = nothing was piped in, so your words stay as they were
-explain-how = Write above this line, then save and leave the editor. In nano: Ctrl-O and Enter, Ctrl-X. In vi: i to begin writing; Esc, then :wq and Enter at the end.
-explain-saved = Saved, on { $lab }: { $length }. You can go on writing at any time.
-unreadable-nothing = it is no hand-in of this program; ask for the file that `terrarium submit` wrote
-unreadable-archive = it is an archive; unpack it first
-unreadable-damaged = it is cut off or damaged, or the report without its evidence; ask for the file that `terrarium submit` wrote
-unreadable-large = it unpacks to more than any course is
-unreadable-world = its evidence tells of a world that cannot be
-grade-look = To look at
-grade-open = not passed
-grade-shown = shown by the program, not done
-grade-refuted = not shown by its evidence
-grade-edited = changed after it was written
-grade-if-own = if a person finds that it is the student's own work: { $points } points
-grade-words = The work of { $who }. In your own words: { $told } labs. The points for that your teacher gives.
-grade-waits = The work of { $who }. Somebody will look at this hand-in; until then it has no points.
-ask-why = In “{ $step }” you were asked: { $ask } What came out in your run, and why?
-grade-sum =
-    Labs that count (--lab chooses them): { $labs }
-    Students: { $all }, to look at: { $look }, unreadable: { $unreadable }
-    The points are for what was done; those for the students' own words are yours to give.
-grade-between = ;{" "}
-grade-one = Gradescope's form is of one hand-in; name one file
-grade-missing = no such file
-grade-key = nobody here joined the course with the key `{ $key }`; is it the right one?
-doubt-unreadable = cannot be marked: { $why }
-doubt-copied = the same run as in { $from }
-doubt-words = the same words as in { $file }, perhaps quoted by both: “{ $words }”
-doubt-seed = done with the names and values of { $of }: that student's work, or a slip when joining
-doubt-edited = { $pages ->
-    [one] one page was changed after it was written
-   *[other] { $pages } pages were changed after they were written
-}
-doubt-refuted = { $steps ->
-    [one] one step is not shown by its evidence
-   *[other] { $steps } steps are not shown by their evidence
-}
-doubt-number = { $file } has the same number, but another name: ask whose it is
-doubt-another = handed in the work of { $of }: ask
-doubt-says = the page says { $who }, its evidence does not
-doubt-page = the page is not as it was written; `terrarium report FILE` writes it anew
-doubt-edition = done with other lab files than yours: { $labs }. Your checks do not see all that was passed then: mark with the old files, or decide
-doubt-old = done on { $day }, long before it was handed in
-doubt-last = of this student's files this one counts, and not { $other }
-doubt-given = this student's work was handed in by { $by }: ask who has it from whom
-doubt-key = joined with another course key
-doubt-before = begun before joining the course, or under another number or key: { $labs }
-doubt-nobody = has no student number
+# `terrarium report`.
+report-verbatim = { $text }
+report-inside = files written inside a lab's world are not kept; leave the lab first (Esc q, or exit)
+report-writes = Writing your report.
+report-written = Your report is in { $file }. To hand it in, run: terrarium submit
+report-not-ours = { $file } already exists and was not written by Terrarium; choose another name with --out
+report-same-file = { $file } is the submission itself, and replacing it would destroy its evidence; choose another name with --out
+report-copy-kept = { $file } may have been edited, so it was kept and the new copy has another name.
+report-hand-in = To hand it in, run `terrarium submit`, which adds your evidence.
+report-to-write = You have written { $n } of { $of } essays. `terrarium explain` lists them, and `terrarium explain LAB` opens one in your editor.
+report-nobody = The report has no name on it. Add yours with: terrarium report --name NAME
+report-no-file = { $path } does not exist. FILE is a submission to read; for your own report, run `terrarium report` without it.
+report-unreadable = { $path }: { $why }
+report-unknown-labs = These labs are not loaded: { $labs }. Their evidence and essays are part of the submission, but are missing from the report's pages. To show them, use the course file or set TERRARIUM_LABS.
+report-damaged-log = { $n } { $n ->
+        [one] record
+       *[other] records
+    } of the evidence log in { $folder } { $n ->
+        [one] is
+       *[other] are
+    } damaged and will not count. Restart the affected steps and pass them again.
+report-prints = Creating the PDF with { $printer }; this takes a few seconds.
+report-no-printer = no program that can create a PDF was found (looked for { $names }); open the HTML file in a browser and print it
+report-print-failed = { $printer } could not create the PDF ({ $why }); open the HTML file in a browser and print it
+report-commands-legend = Commands marked [x] appear in the report. Change that with --hide NUMBER or --show NUMBER.
+report-no-command = there is no command `{ $number }`; `terrarium report --commands` lists the numbers
+report-hidden = Hidden commands are left off the pages, but remain in the evidence that your teacher receives.
 
-help-report-examples =
-    Examples:
-      terrarium report                      homework.html and homework.md, here
-      terrarium report --pdf                and homework.pdf
-      terrarium report 20231234.html        somebody's hand-in, written anew
-help-submit-examples =
-    Examples:
-      terrarium submit                      NUMBER.html, after it has said what is in it
-      terrarium submit --yes --out x.html   without a question
-
-    The file is your report, with the evidence of the steps that you passed at its end, for `terrarium grade`. Nothing is sent anywhere: you hand the file in yourself.
-help-explain-examples =
-    Examples:
-      terrarium explain             what is to be explained, and what is written
-      terrarium explain partition   the lab raft-partition-safety, in your editor
-help-course-examples =
-    Examples:
-      terrarium course join cloud-2026 20231234 --name 'Li Hua'
-      terrarium course                      who you are
-
-    The names, values and faults of your labs come from the course's key and your number.
-help-grade-examples =
-    Examples:
-      terrarium grade --course cloud-2026 hand-ins    a table; JSON where it is piped
-      terrarium grade --course cloud-2026 --csv hand-ins > marks.csv
-      terrarium grade --course cloud-2026 --lab partition --lab union hand-ins
-      terrarium grade --course cloud-2026 --gradescope hand-in.html
-
-    A passed step gives its points; each hint takes a tenth of them, and who did it after it had been shown gets half; second tries and predictions that came out otherwise cost nothing. Every check looks again, at the evidence in the hand-in. The points for what a student explains in own words are yours to give.
-
-    Without --lab the labs count of which somebody here handed in something; of a single hand-in, all.
-
-    The seals find what was edited by hand, and not somebody who writes them anew; and no file shows who sat at the keyboard. What helps is to ask: for each student --csv has questions about the student's own run, with the answers. And to compare: a copy of last year's run, or of another group's, is found if those hand-ins are named too. `terrarium report FILE` writes a hand-in's page anew from its evidence, in your language.
-
+# Saved progress.
 progress-not-saved = Your progress is not being saved: { $why }
 progress-evidence-not-saved = The evidence for this step could not be saved in { $folder }: { $why }
 progress-set-aside = This lab's progress file was damaged, so the lab starts from the beginning. The file was kept as { $path }, and the steps you passed still count.
+
+# `terrarium submit`.
+submit-nobody = you have not joined a course. Run `terrarium course join KEY NUMBER --name NAME`, where KEY is the course file or key from your teacher and NUMBER is your student number
+submit-holds =
+    { $file } will contain this work by { $who }:
+      · the report;
+      · the evidence for { $steps ->
+        [one] one passed step
+       *[other] { $steps } passed steps
+    }: events, answers and hints opened;
+      · the commands you ran in those steps ({ $typed }) and the start of their output,
+        including commands that the report does not show;
+      · your essays ({ $words } of { $asked }).
+    It contains nothing else from this machine, and nothing is sent anywhere.
+submit-nothing = You have not passed any step yet, so this submission earns no points.
+submit-no-evidence = { $n } passed { $n ->
+        [one] step has
+       *[other] steps have
+    } no evidence, because early releases did not record any. The report marks them. Restart them and pass them again to earn their points.
+submit-ask = Write the files? [y/N]
+submit-cancelled = cancelled; nothing was written
+submit-too-large = the submission would be larger than the limit of { $limit }; shorten your essays or leave out --appendix
+submit-docx = Editable Word copy: { $file }
+submit-pdf = PDF copy: { $file }
+submit-no-pdf = No PDF copy: { $why }
+submit-written = Hand in { $file }. Only this HTML file is graded, so do not edit it. Add the Word or PDF copy if your teacher asks for one.
+
+# `terrarium course`.
+course-is = You have joined as { $who }.
+course-labs = Labs that count: { $labs }
+course-no-number = `{ $number }` is not a student number, because it has no digits
+course-no-key = the course key is empty; ask your teacher for the course file or key
+course-key = The course key is `{ $key }`. Check that it matches your teacher's; otherwise your submission will be flagged.
+course-none = You have not joined a course. Run `terrarium course join KEY NUMBER --name NAME`, where KEY is the course file or key from your teacher.
+course-begun = You started these labs before joining, so they use other values, which your teacher will see: { $labs }. To use your own values, restart each lab (Esc x, then Enter) and repeat its steps.
+course-file-invalid = { $path }: { $why }
+course-file-extension = the name of a course file must end in .yaml, unlike { $path }
+course-file-newer = it has schema { $found }, but this release reads only schema 1; upgrade Terrarium
+course-file-nested = more than { $limit } brackets are open at once; check that this is a course file
+course-file-colon = line { $line } has a full-width colon; write an ASCII colon followed by a space
+course-file-no-key = `key` is empty; set it to any word
+course-file-no-labs = `labs` is empty; list at least one lab, or remove the field
+course-file-no-folder = { $folder } is not a folder with a lab.yaml. Students need the file that `terrarium course pack` prints, which includes the labs
+course-file-pattern = `file_name: { $pattern }` has an unknown placeholder; use {"{number}"}, {"{name}"} or {"{class}"}
+course-file-name = the lab `{ $lab }` needs an id and file names that consist of letters, digits, `-`, `_` and `.`
+course-file-twice = the lab `{ $lab }` is listed twice
+course-file-weight = the weight of `{ $lab }` must be between 0 and 10000
+course-file-unknown-lab = there is no lab `{ $lab }`; the labs are { $labs }
+course-file-too-large = the packed file would be larger than the limit of { $limit }; remove some labs
+
+# `terrarium explain`.
+explain-empty = the input was empty, so your essay was not changed
+explain-how = Write above this line, then save and quit. In nano: Ctrl-O, Enter, Ctrl-X. In vi: press i to write; to finish, press Esc, type :wq and press Enter.
+explain-no-question = This lab has no essay question. Anything you write appears in your report.
+explain-saved = Saved your essay on { $lab }: { $length }. You can edit it again at any time.
+explain-no-match = no essay question matches “{ $words }”. These labs have one:{ $labs }
+explain-ambiguous = “{ $words }” matches several labs; name one of them:{ $labs }
+explain-editor-failed = the editor `{ $editor }` failed ({ $status }); set EDITOR, or edit { $file } directly
+
+# `terrarium grade`.
+unreadable-nothing = it is not a Terrarium submission; ask for the HTML file that `terrarium submit` wrote
+unreadable-copy = it is a Word or PDF file, which has no evidence; ask for the HTML file that `terrarium submit` wrote
+unreadable-archive = it is an archive that cannot be read directly; unpack it first
+unreadable-archive-size = the archive has more than { $entries } files or { $limit } of data, and the rest was not read; unpack it first
+unreadable-entry = it cannot be extracted ({ $why }); unpack the archive first, or download it again
+unreadable-damaged = it is truncated or damaged, or is a report without evidence; ask for the HTML file that `terrarium submit` wrote
+unreadable-file-size = it is larger than { $limit }, the limit for a submission
+unreadable-large = its evidence unpacks to more than the limit of 64 MiB
+unreadable-newer = a newer release of Terrarium wrote it; upgrade Terrarium to read it
+unreadable-world = its evidence describes an impossible state
+grade-look = To review
+grade-open = not passed
+grade-shown = only demonstrated by the program
+grade-refuted = not supported by the evidence
+grade-edited = evidence was edited
+grade-no_evidence = passed without evidence, which early releases did not record
+grade-if-own = if this is the student's own work: { $points } points
+grade-words = Submission by { $who }. Essays written: { $essays }. Your teacher grades the essays.
+grade-waits = Submission by { $who }. It has no points until your teacher has reviewed it.
+grade-sum =
+    Labs that count (choose with --lab): { $labs }
+    Students: { $all }; to review: { $look }; unreadable: { $unreadable }
+    The points cover the lab steps only. Grade the essays yourself.
+grade-between = ;{ " " }
+grade-one = --gradescope takes exactly one submission; name one file
+grade-missing = { $path }: no such file
+grade-key = none of these students joined with the course key `{ $key }`; check the key
+grade-exists = { $path } already exists; choose another name, or replace it with --force
+grade-written = Wrote { $path }
+grade-left-out = Not exported, because it has no points yet or no number that the platform knows: { $who }
+ask-why = In “{ $step }” you were asked: { $ask } What happened in your run, and why?
+
+# Review flags. Each id ends with the flag's name in the JSON output.
+doubt-unreadable = cannot be graded: { $why }
+doubt-copied = the same run as in { $from }
+doubt-words = shares a passage with { $file }, which both may have quoted: “{ $words }”
+doubt-seed = uses the values of student { $of }: either their work, or a typo when joining
+doubt-edited = { $pages ->
+        [one] one evidence record was
+       *[other] { $pages } evidence records were
+    } edited
+doubt-refuted = { $steps ->
+        [one] one step is
+       *[other] { $steps } steps are
+    } not supported by the evidence
+doubt-number = { $file } has the same number but a different name; ask whose number it is
+doubt-another = submitted the work of { $of }; ask the student
+doubt-says = the page names { $who }, but the evidence names someone else
+doubt-page = the page was edited; `terrarium report FILE` regenerates it from the evidence
+doubt-edition = done with another version of these labs, and your checks fail on it: { $labs }. Grade with the old lab files, or decide yourself
+doubt-unknown_lab = contains only work on unknown labs: { $labs }. Grade with the course file, or set TERRARIUM_LABS
+doubt-extra_lab = also contains work on unknown labs, which was not graded: { $labs }
+doubt-missing = submitted nothing
+doubt-not_on_roster = this student number is not on the roster
+doubt-old = done on { $day }, long before it was submitted
+doubt-last = this file counts instead of the student's other file, { $other }
+doubt-given = this student's work was also submitted by { $by }; ask who copied it
+doubt-key = joined with a different course key
+doubt-before = started before joining the course, or with another number or key: { $labs }
+doubt-nobody = has no student number
+
+# The roster.
+roster-in-file = { $path }: { $why }
+roster-unreadable = it cannot be read ({ $why }); save it as CSV or .xlsx
+roster-too-large = it unpacks to more than { $limit }; save the class list alone as CSV
+roster-no-header = no column of student numbers was found; give that column the heading `number`, `ID number` or `学号`
+roster-empty = it lists no student numbers
+roster-rounded = line { $line }: a spreadsheet has rounded the student number to { $number }; export the roster again with that column as text
+roster-open-quote = line { $line }: a student number runs over several lines; check for a missing quotation mark
+roster-no-number = line { $line } was skipped, because “{ $name }” has no valid student number
+roster-twice = line { $line }: { $number } is listed for both { $other } and { $name }; correct one of them
+
+# The class overview.
+overview-title = Class overview
+overview-summary = Students: { $all }; graded: { $graded }. The median is { $median } of { $out_of } points.
+overview-steps = Hardest steps
+overview-steps-note = A student struggled if they started the step and then needed a hint or a demonstration, or did not pass.
+overview-questions = Hardest questions
+overview-questions-note = Only each student's first answer counts. Names and values in a question differ between students.
+overview-all = All steps
+overview-all-note = Each column counts students.
+overview-none = None.
+overview-column-step = Step
+overview-column-struggled = Struggled
+overview-column-question = Question
+overview-column-commonest = Most common wrong answer
+overview-column-wrong = Wrong
+overview-column-started = Started
+overview-column-passed = Passed
+overview-column-hints = Hints
+overview-column-shown = Demonstration
+
+# Help. The English help for arguments is in the source code.
+help-report-examples =
+    Examples:
+      terrarium report                  write homework.html and homework.md
+      terrarium report --pdf --docx     also write PDF and Word copies
+      terrarium report --commands       list your commands with their numbers
+      terrarium report --hide 3.2.1     leave a command out of the report
+      terrarium report 20231234.html    regenerate a submission's report
+
+    To replace a messy step in the report, restart it in the lab and pass it again. Your points do not change.
+help-submit-examples =
+    Examples:
+      terrarium submit                      list the contents, ask, and write the files
+      terrarium submit --yes --out x.html   write them without asking
+
+    The HTML file holds your report and the evidence for `terrarium grade`. Nothing is sent anywhere: you hand the file in yourself.
+help-explain-examples =
+    Examples:
+      terrarium explain             list the essays and their lengths
+      terrarium explain partition   edit the essay on raft-partition-safety
+
+    The editor is $VISUAL or $EDITOR. Piped input replaces the essay.
+help-course-examples =
+    Examples:
+      terrarium course join course.yaml 20231234 --name NAME
+      terrarium course join cloud-2026 20231234 --name NAME
+      terrarium course                   show who you have joined as
+      terrarium course new course.yaml   (for teachers) create a course file
+
+    The names, values and faults in your labs come from the course key and your student number.
+help-grade-examples =
+    Examples:
+      terrarium grade --course course.yaml download.zip    a table, or JSON if piped
+      terrarium grade --course course.yaml --roster class.xlsx --xlsx out.xlsx in/
+      terrarium grade --course course.yaml --canvas download.zip > import.csv
+      terrarium grade --course cloud-2026 --lab partition --lab union in/
+
+    A passed step earns its points, less a tenth for each hint. A step done after a demonstration earns half. Retries and wrong predictions cost nothing. Every check is repeated on the submitted evidence. You grade the essays yourself.
+
+    The course file says which labs count. With a key and no --lab, the original labs that appear in any submission count; for a single submission, all seven do.
+
+    The hashes detect evidence that was edited by hand, but not a student who recomputes them, and no file shows who was at the keyboard. --csv lists questions to ask each student about their own run. Include earlier submissions to detect copies of them.
