@@ -1,8 +1,7 @@
 //! Tests the union through the kernel, starting with the homework's commands. Each test runs as
 //! root in its own mount namespace, and is skipped without root or /dev/fuse.
 
-#[path = "common/skip.rs"]
-mod skip;
+mod common;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -36,7 +35,7 @@ fn skip_reason(script: &str) -> Option<&'static str> {
 /// Runs a shell script, and fails with its error output.
 fn run_script(name: &str, script: &str) {
     if let Some(why) = skip_reason(script) {
-        return skip::skip(why);
+        return common::skip::skip(why);
     }
     let dir: PathBuf =
         std::env::temp_dir().join(format!("terrarium-union-{name}-{}", std::process::id()));
@@ -593,8 +592,8 @@ mkdir b0 b1 ram; mount -t tmpfs -o size=1m none b0; mount -t tmpfs -o size=2m no
 echo old | tee b1/a b1/gone >/dev/null; ln b1/a b1/b
 mount -t aufs -o br=b0=rw+nolwh:b1,sum,noplink none mnt
 is "sum" "$(df -k --output=size mnt | tail -1 | xargs)" 3072
-cat mnt/a mnt/b >/dev/null; echo new > mnt/a
-soon 'cat mnt/a mnt/b' "new old"
+cat mnt/a mnt/b >/dev/null; echo new > mnt/b
+is "noplink" "$(cat mnt/a mnt/b | xargs)" "old new"
 rm mnt/gone; is "nolwh" "$(stat -c %h b0/.wh.gone)" 1
 no ls mnt/.wh.gone
 mount -o remount,shwh,nosum mnt
@@ -602,10 +601,10 @@ ls -a mnt | grep -qx .wh.gone; ls mnt/.wh.gone
 is "nosum" "$(df -k --output=size mnt | tail -1 | xargs)" 1024
 umount mnt
 # ramfs has no extended attributes.
-mount -t ramfs none ram; python3 -c 'import os; os.setxattr("b1/b", "trusted.t", b"1")'
+mount -t ramfs none ram; python3 -c 'import os; os.setxattr("b1/a", "trusted.t", b"1")'
 mount -t aufs -o br=ram:b1 none mnt
-no touch mnt/b
-mount -o remount,mod:$PWD/ram=rw+icextr mnt; touch mnt/b; [ -f ram/b ]
+no touch mnt/a
+mount -o remount,mod:$PWD/ram=rw+icextr mnt; touch mnt/a; [ -f ram/a ]
 umount mnt
 "#,
     );
@@ -625,4 +624,24 @@ cmp data mnt/f
 umount mnt
 "#,
     );
+}
+
+/// This runs in a world, so it does not need root.
+#[test]
+fn a_union_in_fstab_is_listed_as_aufs_and_shown_in_sysfs() {
+    let script = r#"
+mkdir -p /srv/a /srv/b '/srv/c d' /srv/pool; echo hello > /srv/b/f
+echo 'none /srv/pool aufs br=/srv/a=rw:/srv/b=ro,create=mfs,sum 0 0' >> /etc/fstab
+mount -a; mount -a; cat /srv/pool/f
+mount -t aufs | cut -d' ' -f3
+mount -o 'remount,add:1:/srv/c d=ro+wh' /srv/pool; cat /sys/fs/aufs/si_*/br[0-9]
+mount -o 'remount,del:/srv/c d' /srv/pool; ls /sys/fs/aufs/si_*/ | xargs
+umount /srv/pool; while ls /sys/fs/aufs | grep -q si_; do [ $SECONDS -lt 60 ]; done
+"#;
+    let home = common::Home::of(common::everybody()[0]);
+    let output = home.terrarium(["run", "--", "bash", "-ec", script]).output().expect("it runs");
+    assert!(output.status.success(), "{}", common::err(&output));
+    let branches = "/srv/a=rw\n/srv/c\\040d=ro+wh\n/srv/b=ro";
+    let expected = format!("hello\n/srv/pool\n{branches}\nbr0 br1 brid0 brid1 xi_path");
+    assert_eq!(common::out(&output).trim_end(), expected);
 }

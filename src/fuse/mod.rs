@@ -31,7 +31,7 @@ const INC_EPOCH: i32 = 8;
 const EXPIRE_ONLY: u32 = 1;
 
 pub struct Mount<'a> {
-    /// What the mount table shows as its source: `none`, `server1:/gv0`.
+    /// The source shown in the mount table, such as `none` or `server1:/gv0`.
     pub source: &'a OsStr,
     /// `fuse.aufs`.
     pub kind: &'a str,

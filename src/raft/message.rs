@@ -257,10 +257,8 @@ impl std::fmt::Display for Rpc {
                 done,
                 ..
             } => {
-                write!(
-                    f,
-                    ", lastIncludedIndex {last_included_index}, lastIncludedTerm {last_included_term}"
-                )?;
+                write!(f, ", lastIncludedIndex {last_included_index}")?;
+                write!(f, ", lastIncludedTerm {last_included_term}")?;
                 write!(
                     f,
                     ", bytes {offset}–{}{}",

@@ -158,6 +158,11 @@ impl<B: Branch> Union<B> {
     }
 
     pub fn xattr(&self, node: &Node<B>, name: &OsStr) -> Result<Vec<u8>> {
+        // The kernel asks for `security.capability` before the first write to every new file. Using
+        // the open file saves the `stat` that checks its name.
+        if let State { top, file: Some(opened), .. } = &*node.state.read() {
+            return top.branch.xattr(At::File(&*opened.file), name);
+        }
         self.with_top(node, |branch, at| branch.xattr(at, name))
     }
 

@@ -213,6 +213,7 @@ impl<B: Branch> Union<B> {
         if anchor.is_none() {
             self.adjust_links(&mut found.stat);
         }
+        let splits = self.splits_on_copy_up(&found.top, &found.stat);
         let mut table = self.table.lock();
         let keys: Vec<_> = found.places.iter().map(|p| p.key).chain([found.stat.key]).collect();
         let known =
@@ -220,6 +221,10 @@ impl<B: Branch> Union<B> {
         if let Some(node) = known {
             node.lookups.fetch_add(1, Relaxed);
             let stale = refresh(&node, parent, name, &found);
+            if splits {
+                // Only the first name gets the copy, so it must be the one that is being used.
+                node.state.write().names.sort_by_key(|(p, n)| p.ino != parent.ino || n != name);
+            }
             stale.iter().filter(|key| !keys.contains(key)).for_each(|key| table.untie(&node, *key));
             keys.iter().for_each(|key| table.tie(&node, *key));
             drop(table);
@@ -236,6 +241,11 @@ impl<B: Branch> Union<B> {
         table.insert(&node, keys);
         drop(table);
         Ok((node, found.stat))
+    }
+
+    /// Returns true for a hard-linked file whose copy-up would separate one name from the others.
+    pub(crate) fn splits_on_copy_up(&self, top: &Member<B>, stat: &Stat) -> bool {
+        stat.nlink > 1 && stat.kind != Kind::Dir && !top.writable() && self.settings().no_plink
     }
 
     /// Returns the referenced node that has a copy with this key.

@@ -309,8 +309,7 @@ mod tests {
             assert_eq!(run(Write::Incr("n".into())), Some(Reply::not_an_integer()), "{text:?}");
         }
         run(set("9223372036854775807"));
-        assert!(
-            matches!(run(Write::Incr("n".into())), Some(Reply::Error(text)) if text.contains("overflow"))
-        );
+        let reply = run(Write::Incr("n".into()));
+        assert!(matches!(reply, Some(Reply::Error(text)) if text.contains("overflow")));
     }
 }

@@ -370,9 +370,8 @@ mod tests {
         assert!(matches!(Disk::open(directory.path(), "n1"), Err(Error::InUse(_))));
         assert!(matches!(Disk::read(&directory.path().join("other")), Err(Error::Missing(_))));
         disk.close();
-        assert!(
-            matches!(Disk::open(directory.path(), "n2"), Err(Error::NotOurs { owner, .. }) if owner == "n1")
-        );
+        let other = Disk::open(directory.path(), "n2");
+        assert!(matches!(other, Err(Error::NotOurs { owner, .. }) if owner == "n1"));
         let (disk, saved) = Disk::open(directory.path(), "n1").expect("it is free");
         assert_eq!((saved.life, &saved.name[..]), (2, "n1"));
         disk.close();

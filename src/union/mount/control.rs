@@ -110,7 +110,8 @@ pub fn listen(
     let dev = device_of(target)?;
     let directory = directory();
     std::fs::create_dir_all(&directory).ok()?;
-    std::fs::set_permissions(&directory, Permissions::from_mode(0o700)).ok()?; // fails unless we own it
+    // This fails if another user owns the directory.
+    std::fs::set_permissions(&directory, Permissions::from_mode(0o700)).ok()?;
     let path = directory.join(format!("{dev:x}.sock"));
     let _ = std::fs::remove_file(&path);
     let listener = UnixListener::bind(&path).ok()?;

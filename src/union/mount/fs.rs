@@ -87,7 +87,8 @@ impl UnionFs {
     fn entry(&self, reply: ReplyEntry, made: Result<(Arc<Node<RealBranch>>, Stat)>) {
         match made {
             Ok((node, stat)) => {
-                reply.entry(&self.shared.ttl_of(&node), &attr(node.ino, &stat), Generation(0));
+                let ttl = self.shared.name_ttl(&node, &stat, self.shared.ttl_of(&node));
+                reply.entry(&ttl, &attr(node.ino, &stat), Generation(0));
             }
             Err(e) => reply.error(fail(e)),
         }

@@ -108,7 +108,7 @@ impl UnionFs {
                 INodeNo(child.ino),
                 item.cookie,
                 listing.name(item),
-                &ttl,
+                &self.shared.name_ttl(&child, &stat, ttl),
                 &attr(child.ino, &stat),
                 Generation(0),
             ) {

@@ -13,14 +13,14 @@ use super::passthrough::Passthrough;
 use super::watch::{Of, Watcher};
 use crate::fuse::Kernel;
 use crate::union::Node;
-use crate::union::branch::Kind;
+use crate::union::branch::{Kind, Stat};
 use crate::union::inode::BranchDir;
 use crate::union::options::Udba;
 
 /// The cache timeout when caching is enabled.
 pub(super) const LONG: Duration = Duration::from_secs(3600);
 
-/// What the session and the file system share.
+/// The state that the session and the file system share.
 pub struct Shared {
     pub union: RealUnion,
     /// Whether opens are answered in the kernel.
@@ -121,6 +121,13 @@ impl Shared {
     pub(super) fn ttl_of(&self, node: &Node<RealBranch>) -> Duration {
         let lasts = node.state.read().top.never_changes();
         if lasts { Duration::from_millis(self.ttl.load(Relaxed)) } else { self.ttl() }
+    }
+
+    /// Returns the cache timeout for a name, which is at most `ttl`. With `noplink`, a copy-up goes
+    /// to the name that was looked up last, so the names of such a file must not be cached.
+    pub(super) fn name_ttl(&self, node: &Node<RealBranch>, stat: &Stat, ttl: Duration) -> Duration {
+        let top = node.state.read().top.clone();
+        if self.union.splits_on_copy_up(&top, stat) { Duration::ZERO } else { ttl }
     }
 
     pub(super) fn ttl(&self) -> Duration {
