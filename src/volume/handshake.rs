@@ -34,7 +34,11 @@ pub trait Request: Serialize + DeserializeOwned {
 
 /// Declares request structs and implements `Request` for each.
 macro_rules! requests {
-    ($($(#[$attr:meta])* $name:ident { $($(#[$doc:meta])* $field:ident : $type:ty),* $(,)? } = $kind:literal => $reply:ty;)*) => {
+    ($(
+        $(#[$attr:meta])*
+        $name:ident { $($(#[$doc:meta])* $field:ident : $type:ty),* $(,)? }
+            = $kind:literal => $reply:ty;
+    )*) => {
         $(
             $(#[$attr])*
             #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,4 +122,16 @@ pub enum DefragMode {
     Force,
     /// Move every file off the decommissioned bricks.
     RemoveBrick,
+}
+
+impl DefragMode {
+    /// Returns the mode as it is written after `--mode`.
+    pub(crate) fn word(self) -> &'static str {
+        match self {
+            Self::FixLayout => "fix-layout",
+            Self::Rebalance => "rebalance",
+            Self::Force => "force",
+            Self::RemoveBrick => "remove-brick",
+        }
+    }
 }
