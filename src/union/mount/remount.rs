@@ -122,7 +122,7 @@ pub fn recipe(list: &str, shared: &Shared, target: &Path) -> Recipe {
     );
     let words = ["mount.aufs", "none", &target.to_string_lossy(), "-o", &words.join(",")]
         .map(str::to_owned);
-    let machine = nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned();
+    let machine = crate::sandbox::machines::current();
     Recipe { machine, folder: "/".into(), words: words.into() }
 }
 
