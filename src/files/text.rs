@@ -62,6 +62,11 @@ fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
     if !bytes.len().is_multiple_of(2) || !bytes.contains(&0) {
         return None;
     }
+    // Valid UTF-8 with only a few NUL bytes is a damaged file, not UTF-16.
+    let nuls = bytes.iter().filter(|byte| **byte == 0).count();
+    if nuls * 4 < bytes.len() && std::str::from_utf8(bytes).is_ok() {
+        return None;
+    }
     let zeros = |parity| bytes.iter().skip(parity).step_by(2).filter(|byte| **byte == 0).count();
     match (zeros(0), zeros(1)) {
         (even, odd) if odd > even * 4 => Some(UTF_16LE),
@@ -119,5 +124,6 @@ mod tests {
     #[test]
     fn binary_data_is_not_text() {
         assert_eq!(decode(b"PK\x03\x04\x14\0\0\0\x08\0\0\0"), None);
+        assert_eq!(decode(b"one stray\0NUL."), None);
     }
 }

@@ -145,7 +145,7 @@ impl History {
             match (call.operation, &call.outcome) {
                 (Operation::Read, Outcome::Done(value)) => observed.extend(value.as_u64()),
                 (Operation::Cas { from, .. }, Outcome::Done(_) | Outcome::Unknown) => {
-                    drop(observed.insert(from))
+                    observed.extend([from])
                 }
                 _ => {}
             }

@@ -30,5 +30,6 @@ mod process;
 mod scripts;
 mod shrink;
 mod sockets;
+pub(crate) mod stage;
 pub(crate) mod starter;
 pub(crate) mod suite;

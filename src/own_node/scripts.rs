@@ -9,7 +9,7 @@ use super::dialect::{Append, Rpc};
 use super::finding::Severity::{Deviation, Liveness, NotTested, Safety};
 use super::finding::{Checked, Finding, report_if};
 use super::peers::{GRACE, PATIENCE, Peers, inconclusive};
-use super::suite::Stage;
+use super::stage::Stage;
 
 pub(super) struct Script {
     pub stage: Stage,

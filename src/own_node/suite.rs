@@ -13,6 +13,7 @@ use super::packet::{Record, Sent, node_index, node_name};
 use super::peers::{INCONCLUSIVE, PATIENCE, Peers};
 use super::scripts::{SCRIPTS, Script};
 use super::shrink::Shrinker;
+use super::stage::Stage;
 use super::{learn, observe};
 use crate::i18n::Message;
 use crate::world::Event;
@@ -22,21 +23,6 @@ const SHOWN_MESSAGES: usize = 40;
 const SHOWN_STDERR: usize = 12;
 /// How many records go into a moment file.
 const MOMENT_RECORDS: usize = 4000;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
-#[serde(rename_all = "kebab-case")]
-pub(crate) enum Stage {
-    Startup,
-    Voting,
-    Following,
-    Campaigning,
-    Leading,
-    Committing,
-    Partitions,
-    Reordering,
-    Restart,
-    Random,
-}
 
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Options {
