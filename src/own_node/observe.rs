@@ -215,6 +215,32 @@ pub(super) fn summarise(dialect: &Dialect, sent: &Sent) -> String {
     shown.map(field).collect::<Vec<_>>().join(" ").chars().take(200).collect()
 }
 
+/// Summarises a message in the form that the diagrams read (see `Display` for `raft::Rpc`).
+fn note(dialect: &Dialect, sent: &Sent) -> String {
+    match dialect.parse(sent) {
+        Rpc::Vote { term } => format!("term {term}"),
+        Rpc::VoteReply { term, granted } => {
+            format!("term {}, voteGranted {granted}", term.unwrap_or(0))
+        }
+        Rpc::AppendReply { term, success: false } => format!("term {}, refused", term.unwrap_or(0)),
+        Rpc::AppendReply { term, success: true } => {
+            // Many dialects do not say how far the log matches.
+            let matched = sent.packet.body["match_index"].as_i64().filter(|_| dialect.is_declared);
+            format!("term {}, success, match {}", term.unwrap_or(0), matched.unwrap_or(0))
+        }
+        Rpc::Append(append) => {
+            let (term, prev) = (append.term, append.prev_index);
+            let entries = match dialect.entries_of(&sent.packet.body) {
+                [] => "no entries".into(),
+                [entry] => format!("entry {}: {}", prev + 1, describe_entry(entry)),
+                all => format!("entries {}–{}", prev + 1, prev + all.len() as i64),
+            };
+            format!("term {term}, prevLogIndex {prev}, {entries}")
+        }
+        Rpc::PreVote | Rpc::Other => format!("{} {}", sent.packet.kind(), summarise(dialect, sent)),
+    }
+}
+
 /// Describes a message as the screen does for the built-in nodes.
 pub(super) fn link_message(dialect: &Dialect, sent: &Sent, id: String) -> Message {
     let kind = dialect
@@ -225,7 +251,7 @@ pub(super) fn link_message(dialect: &Dialect, sent: &Sent, id: String) -> Messag
         from: sent.by.clone(),
         to: sent.packet.dest.clone(),
         kind,
-        note: summarise(dialect, sent),
+        note: note(dialect, sent),
     }
 }
 

@@ -77,8 +77,9 @@ impl Playground {
     }
 
     /// Returns the ids of the short and the long text that suggest commands for the main pane.
-    pub(super) fn examples(self) -> [&'static str; 2] {
+    pub(super) fn examples(self, world: &World) -> [&'static str; 2] {
         match self.focus {
+            _ if world.name == crate::world::OWN_NODE_WORLD => ["own-guide-brief", "own-guide"],
             PaneId::Union => ["playground-union-brief", "playground-union"],
             PaneId::Volume | PaneId::Request => ["playground-volume-brief", "playground-volume"],
             PaneId::Container => ["playground-container-brief", "playground-container"],

@@ -95,3 +95,17 @@ own-linearizable-cas = { $node } accepted a compare-and-set that expected { $val
 own-no-progress = three nodes on a fault-free network did not complete the clients' writes within 30 s. The nodes must elect a leader and store the data themselves; Maelstrom's lin-kv service is not available.
 own-no-progress-in-majority = one node was cut off, and the other two did not complete the clients' writes within 30 s. Section 2: a connected majority must stay available.
 own-no-progress-after-faults = the faults had ended, but the cluster did not complete the clients' writes within 30 s. Figure 2, Leaders: retry AppendEntries, and decrease nextIndex after a refusal.
+
+# The guide of `terrarium raft watch`
+own-guide-brief = n1 to n3 run your node. Try `lab client n1 SET x 5`, `lab kill n1` or `lab cut n1 n2,n3`.
+own-guide =
+    n1, n2 and n3 run your node. Their roles and logs are inferred from their messages. Send a request to the leader:
+
+    `lab client n1 SET x 5`
+
+    Cause a fault, then repair it:
+
+    `lab kill n1`
+    `lab start n1`
+    `lab cut n1 n2,n3`
+    `lab heal`

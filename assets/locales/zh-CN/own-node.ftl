@@ -114,3 +114,17 @@ help-raft-watch = 在界面中运行节点的三个副本，并可注入故障
 help-raft-watch-mapping = { help-raft-test-mapping }
 help-raft-watch-see = { help-raft-test-see }
 help-raft-watch-command = { help-raft-test-command }
+
+# The guide of `terrarium raft watch`
+own-guide-brief = n1 至 n3 运行的是你的节点。可以试试 `lab client n1 SET x 5`、`lab kill n1` 或 `lab cut n1 n2,n3`。
+own-guide =
+    n1、n2、n3 运行的是你的节点，它们的角色和日志根据消息推断得出。向 leader 发送请求：
+
+    `lab client n1 SET x 5`
+
+    制造故障，再修复：
+
+    `lab kill n1`
+    `lab start n1`
+    `lab cut n1 n2,n3`
+    `lab heal`

@@ -114,7 +114,7 @@ pub fn brief(
     height: u16,
 ) -> (Vec<Line<'static>>, Vec<Line<'static>>) {
     if let Some(playground) = scene.ui.playground {
-        let text = scene.tr(playground.examples()[0]);
+        let text = scene.tr(playground.examples(scene.world)[0]);
         return (
             markdown(&text, &scene.ui.theme, usize::from(width).saturating_sub(2)),
             Vec::new(),
@@ -187,8 +187,9 @@ fn sentence(text: &str) -> &str {
 /// question. Once the step is passed, the debrief replaces the instructions.
 fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>; 2]) {
     if let Some(playground) = scene.ui.playground {
-        let text =
-            [playground.examples()[1], "playground-keys"].map(|id| scene.tr(id)).join("\n\n");
+        let text = [playground.examples(scene.world)[1], "playground-keys"]
+            .map(|id| scene.tr(id))
+            .join("\n\n");
         return (markdown(&text, &scene.ui.theme, width), Default::default());
     }
     let Some(lesson) = &scene.ui.lesson else { return Default::default() };
