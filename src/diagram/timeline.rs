@@ -128,7 +128,7 @@ fn storage_spans(world: &World, texts: &Texts) -> Vec<Span> {
     let ends = world.storage.iter().skip(1).map(|next| next.from).chain([world.at]);
     let span = |(era, end): (&StorageEra, u64)| {
         let (mut span, time) = (storage(world, era, end, texts), clock(world, era.from));
-        span.texts.iter_mut().for_each(|text| text.insert_str(0, time.trim_start()));
+        span.texts.iter_mut().for_each(|text| *text = format!("{}  {text}", time.trim()));
         span
     };
     world.storage.iter().zip(ends).map(span).collect()

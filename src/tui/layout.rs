@@ -130,8 +130,8 @@ fn guide_width(ui: &Ui, world: &World, main: PaneId, upper: Rect) -> u16 {
     {
         return GUIDE;
     }
-    let (visible, total) = guide::extent(&Scene::new(world, ui), Rect { width: GUIDE, ..upper });
-    if total > visible { (upper.width - STORAGE - 1).min(WIDEST_GUIDE) } else { GUIDE }
+    let is_cramped = guide::is_cramped(&Scene::new(world, ui), Rect { width: GUIDE, ..upper });
+    if is_cramped { (upper.width - STORAGE - 1).min(WIDEST_GUIDE) } else { GUIDE }
 }
 
 fn wide(ui: &Ui, world: &World, all: Layout, panes: &[PaneId]) -> Layout {

@@ -12,6 +12,7 @@ use std::num::NonZeroU16;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
+use crate::i18n::Texts;
 use crate::world::What;
 
 pub(crate) use full_width::FullWidth;
@@ -121,6 +122,16 @@ impl Shell {
     /// Processes output from the shell. Returns the terminal's replies and the commands that have
     /// finished.
     pub fn wrote(&mut self, bytes: &[u8], now: u64) -> (Vec<u8>, Vec<What>) {
+        self.process(bytes, now, &Texts::default())
+    }
+
+    /// Like [`Shell::wrote`], with any hint about a full-width character in the language of `texts`.
+    pub(super) fn process(
+        &mut self,
+        bytes: &[u8],
+        now: u64,
+        texts: &Texts,
+    ) -> (Vec<u8>, Vec<What>) {
         let Some(parser) = &mut self.parser else { return Default::default() };
         self.unheard = false;
         let (mut typed, lines) = (Vec::new(), self.marks.lines);
@@ -131,7 +142,17 @@ impl Shell {
         for piece in pieces {
             match piece {
                 Piece::Text(text) => parser.process(&text),
-                Piece::Typed(line) => typed.push(line),
+                Piece::Typed(command) => {
+                    // The next prompt has not been written yet, so the hint appears above it.
+                    if let What::Typed { line, status: 1.., .. } = &command
+                        && let Some(found) = FullWidth::find(line)
+                    {
+                        let start = if parser.screen().cursor_position().1 > 0 { "\n" } else { "" };
+                        let hint = format!("{start}{}\n", found.underlined(texts));
+                        parser.process(hint.replace('\n', "\r\n").as_bytes());
+                    }
+                    typed.push(command);
+                }
                 Piece::Prompt => {
                     let (row, column) = parser.screen().cursor_position();
                     self.prompt =

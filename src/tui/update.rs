@@ -14,7 +14,7 @@ use crossterm::event::{KeyCode, KeyEvent};
 use crate::lab::progress::State;
 use crate::lab::session::{Outcome, Phase, QuestionLine};
 use crate::lab::{Lang, View};
-use crate::world::{What, World};
+use crate::world::World;
 
 pub use menu::VIEW_ONLY;
 
@@ -22,7 +22,7 @@ use super::action::{Action, Effect, Verb};
 use super::keys::{self, Where};
 use super::playground::{self, Playground};
 use super::screen_state::{Matter, Place, Ui, Whole};
-use super::shell::FullWidth;
+
 use super::theme::Paint;
 
 /// The maximum time between two letters of one word, in microseconds.
@@ -91,7 +91,7 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
         Action::Replied(Ok(text)) => ui.tell(Paint::Good, text.lines().next().unwrap_or_default()),
         Action::Replied(Err(why)) => ui.tell(Paint::Bad, why),
         Action::Shell(bytes) => {
-            let (answer, typed) = ui.shell.wrote(&bytes, ui.now);
+            let (answer, typed) = ui.shell.process(&bytes, ui.now, &ui.texts);
             effects.extend((!answer.is_empty()).then_some(Effect::Type(answer)));
             if !typed.is_empty() {
                 ui.unjudged = true;
@@ -100,12 +100,6 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
                 if ui.hall.is_some() && world.raft.nodes.is_empty() {
                     ui.shell.scroll(isize::try_from(ui.shell.gone()).unwrap_or(0));
                 }
-            }
-            if let Some(What::Typed { line, status: 1.., .. }) = typed.last()
-                && let Some(found) = FullWidth::find(line)
-            {
-                let hint = found.inline(&ui.texts);
-                ui.tell(Paint::Bright, hint);
             }
             effects.extend(typed.into_iter().map(Effect::Report));
         }

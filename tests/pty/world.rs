@@ -36,9 +36,9 @@ fn the_user_is_notified_when_the_world_dies() {
     let mut session = shell_in_a_folder();
     session
         .types(&format!("{PROGRAM} run\r"))
-        .sees("nothing else is kept")
+        .sees("discards its own files")
         .types("kill -9 -1\r")
-        .sees("your own machine")
+        .sees("back on the host")
         .sees("\n$");
 }
 

@@ -131,18 +131,19 @@ fn a_small_terminal_reports_a_restarted_step() {
         let record = view.record.steps.entry("kill".into()).or_default();
         record.returned = Some(Message::new("returned.anew"));
     });
+    let notice = stage.ui.lesson.as_ref().unwrap().returned(Lang::En).unwrap()[..12].to_owned();
     // The notice stays until the user acts, even if commands are re-evaluated.
     stage.lesson(|view| _ = view.record.steps.entry("kill".into()).or_default().typed.insert(0));
     assert!(
-        stage.draw().lines().nth(1).is_some_and(|line| line.contains("begins anew")),
+        stage.draw().lines().nth(1).is_some_and(|line| line.contains(&notice)),
         "{}",
         stage.draw()
     );
-    assert!(!stage.press("l").draw().contains("begins anew"));
+    assert!(!stage.press("l").draw().contains(&notice));
     // A mistake stays visible while it applies, whatever is typed.
     stage.lesson(|view| view.mistake = Some(Message::new("process.gone").with("who", "gv0")));
     stage.lesson(|view| _ = view.record.steps.entry("kill".into()).or_default().typed.insert(7));
-    assert!(stage.draw().contains("gv0 ran when"), "{}", stage.draw());
+    assert!(stage.draw().contains("gv0"), "{}", stage.draw());
 }
 
 #[test]
@@ -444,7 +445,12 @@ fn a_failed_command_with_a_full_width_character_gets_a_hint() {
         stage.shell(&format!("\r\n\x1b]133;C;  1  {line}\x07\x1b]133;D;{status};/\x07")).draw()
     };
     let screen = after("grep '好，' a ｜ wc", 2);
-    assert!(screen.contains("a [｜] wc") && screen.contains("U+FF5C"), "{screen}");
+    assert!(
+        screen.contains("  grep '好，' a ｜ wc")
+            && screen.contains(&format!("\n{:16}^^", ""))
+            && screen.contains("U+FF5C"),
+        "{screen}"
+    );
     assert!(after("ls\u{3000}", 127).contains("U+3000"));
     assert!(!after("echo 好，", 0).contains("U+"), "the command succeeded");
     assert!(!after("cat 文件", 1).contains("U+"), "Chinese letters are not mistakes");

@@ -30,7 +30,7 @@ fn a_long_guide_takes_the_columns_that_a_storage_diagram_can_spare() {
 fn every_row_of_a_long_command_is_inside_its_box() {
     let mount = "mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:\
                  /var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest2/rootfs";
-    let mut stage = union_stage();
+    let mut stage = Stage::lab("en", 120, 40);
     stage.lesson(|view| Arc::make_mut(&mut view.lab).steps[2].lines[0].line = mount.into());
     let (screen, buffer) = (stage.draw(), stage.buffer());
     let first = screen.lines().position(|row| row.contains("▸ mount")).unwrap();
@@ -82,7 +82,7 @@ fn the_storage_timeline_labels_every_period_and_counts_the_older_ones() {
     let periods: Vec<&str> = row.split('▸').collect();
     assert!(periods.iter().all(|period| period.contains(':') && period.contains('3')), "{row}");
     assert!(row.contains(&format!("+{} earlier", 30 - periods.len())), "{row}");
-    assert!(row.contains("4:50 gv0: 2 of 3 copies"), "{row}");
+    assert!(row.contains("4:50  gv0: 2 of 3 copies"), "{row}");
 }
 
 #[test]

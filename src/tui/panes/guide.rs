@@ -58,6 +58,12 @@ pub fn extent(scene: &Scene<'_>, area: Rect) -> (usize, usize) {
     (text.height.into(), lines.len())
 }
 
+/// Returns whether the guide overflows `area`, or has to break a word of a command to fit in it.
+pub(crate) fn is_cramped(scene: &Scene<'_>, area: Rect) -> bool {
+    let (text, lines, _) = parts(scene, area);
+    lines.len() > text.height.into() || lines.iter().any(ends_within_word)
+}
+
 /// Returns whether part of the guide is out of view.
 pub fn has_more(scene: &Scene<'_>) -> bool {
     let area = scene.ui.layout(scene.world).guide;

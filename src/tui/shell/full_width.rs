@@ -8,7 +8,7 @@ use crate::files::typed::ascii_form;
 use crate::i18n::Texts;
 
 /// How many characters of the command are quoted on each side of the full-width one.
-const CONTEXT: usize = 20;
+const CONTEXT: usize = 30;
 
 /// A full-width character in a command, with the text around it.
 #[derive(Debug, PartialEq, Eq)]
@@ -39,11 +39,6 @@ impl FullWidth {
         let printable = |text: &str| plain(text).replace('\t', " ");
         let before = printable(&before.into_iter().rev().collect::<String>());
         Some(Self { before, found, after: printable(&after), ascii })
-    }
-
-    /// Returns the explanation as one line, with the character in brackets.
-    pub fn inline(&self, texts: &Texts) -> String {
-        format!("{}[{}]{}   {}", self.before, self.found, self.after, self.explanation(texts))
     }
 
     /// Returns the explanation below the command, with carets under the character.
