@@ -142,16 +142,6 @@ impl Change {
         }
     }
 
-    /// Returns true if the new bricks join existing replica sets, so self-heal must fill them.
-    pub(super) fn needs_heal(&self) -> bool {
-        matches!(
-            self,
-            Self::AddReplicas { .. }
-                | Self::ReplaceBrick { .. }
-                | Self::ResetBrick { new: Some(_), .. }
-        )
-    }
-
     /// Returns the id and mode of the task that this change starts.
     pub(super) fn new_task(&self) -> Option<(Uuid, DefragMode)> {
         match self {

@@ -119,7 +119,8 @@ impl Manager {
         }
         match &new {
             Some(volume) => {
-                self.prepare_new_bricks(&op.change, volume)?;
+                let is_new = |brick: &Brick| op.change.new_bricks().iter().any(|b| b.is(brick));
+                self.prepare_new_bricks(volume, is_new)?;
                 self.state().volumes.insert(op.volume.clone(), volume.clone());
             }
             None => {
@@ -146,15 +147,19 @@ impl Manager {
     /// Marks this server's new bricks with the volume id. A brick that joins an existing replica
     /// set is also marked for healing before it starts, so that no client trusts it while it is
     /// empty.
-    fn prepare_new_bricks(&self, change: &Change, volume: &Volume) -> Result<(), String> {
+    pub(super) fn prepare_new_bricks(
+        &self,
+        volume: &Volume,
+        is_new: impl Fn(&Brick) -> bool,
+    ) -> Result<(), String> {
         let own = self.uuid();
-        let is_new = |brick: &Brick| change.new_bricks().iter().any(|new| new.is(brick));
         for (index, brick) in volume.bricks.iter().enumerate() {
             if brick.peer != own || !is_new(brick) {
                 continue;
             }
             disk::mark_brick(volume, brick)?;
-            if change.needs_heal() && volume.is_replicated() {
+            let set = volume.sets().nth(index / volume.replica.max(1)).unwrap_or_default();
+            if !set.iter().all(&is_new) {
                 let marked = mark_for_heal(Path::new(&brick.path), &volume.client_name(index));
                 marked.map_err(|error| format!("{}: {error}", brick.name()))?;
             }

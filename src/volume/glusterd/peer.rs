@@ -17,7 +17,7 @@ use super::protocol::Peer;
 use super::protocol::{Compare, FriendRemove, FriendUpdate, Known, Probe};
 use super::server::{Manager, PATIENCE};
 use super::server_paths::ensure_manager;
-use crate::volume::definition::Volume;
+use crate::volume::definition::{Brick, Volume};
 
 /// The delay before reconnecting to a peer.
 const RECONNECT_DELAY: Duration = Duration::from_millis(100);
@@ -314,6 +314,13 @@ impl Manager {
                     let old = state.volumes.insert(volume.name.clone(), volume.clone());
                     new.push((old, volume));
                 }
+            }
+        }
+        // A new local brick means that a transaction was staged here but its commit never arrived.
+        for (old, volume) in &new {
+            let is_new = |brick: &Brick| old.iter().flat_map(|v| &v.bricks).all(|b| !b.is(brick));
+            if let Err(why) = self.prepare_new_bricks(volume, is_new) {
+                self.log('E', &why);
             }
         }
         if has_new_options || !gone.is_empty() || !new.is_empty() {

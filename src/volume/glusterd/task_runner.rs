@@ -45,6 +45,7 @@ impl Manager {
                 }
                 manager.log('I', &format!("Starting {} on volume {name}", mode.word()));
                 match manager.daemons.start_mover(&manager.place, &name, mode) {
+                    Ok(process) if !is_running() => return process.stop().await,
                     Ok(process) => process.ended().await,
                     Err(e) => manager.log('E', &format!("Failed to start rebalance: {e}")),
                 }
@@ -68,14 +69,19 @@ impl Manager {
         }
     }
 
-    /// Ends the local task if a definition from a peer shows that it ended while this server was
-    /// offline.
-    pub(super) async fn align_task(&self, volume: &Volume) {
+    /// Starts or ends the local task if a definition from a peer shows that this server missed the
+    /// command.
+    pub(super) async fn align_task(self: &Arc<Self>, volume: &Volume) {
         let is_removal = self.state().tasks.get(&volume.name).is_some_and(Task::is_removal);
         if is_removal && !volume.is_shrinking() {
             self.forget_task(&volume.name).await;
         } else if volume.status != Status::Started {
             self.stop_task(&volume.name).await;
+        } else if volume.is_shrinking() && !is_removal {
+            self.stop_task(&volume.name).await;
+            let task = self.record_task(volume, Uuid::new_v4(), DefragMode::RemoveBrick);
+            self.save();
+            self.run_task(&task);
         }
     }
 
