@@ -1,13 +1,13 @@
-//! Nobody waits for the answer of a process that was stopped.
+//! Avoids waiting for a reply from a process that has been stopped by a signal.
 
 use std::time::Duration;
 
 use crate::world::reporter::Answer;
 
-/// How often it is looked whether it was stopped.
-const LOOK: Duration = Duration::from_millis(20);
+/// How often to check whether the process is stopped.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// What `who` answers; at once a refusal while it is stopped.
+/// Returns the reply of the process `who`, or an error as soon as that process is stopped.
 pub(super) async fn unless_stopped(
     who: &str,
     pid: i32,
@@ -20,16 +20,16 @@ pub(super) async fn unless_stopped(
     }
 }
 
-/// The refusal of who is stopped.
+/// Returns the error for a paused process.
 pub(super) fn is_paused(who: &str) -> String {
     super::language::refusal_about("error-paused", who)
 }
 
-/// Returns when a process is stopped (proc_pid_stat(5): the state behind the name is `T`), by whomever.
+/// Returns once the process is stopped for any reason, which is state `T` in proc_pid_stat(5).
 async fn stopped(pid: i32) {
     let is_stopped =
         |stat: String| stat.rsplit(')').next().is_some_and(|rest| rest.starts_with(" T"));
     while !std::fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(is_stopped) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

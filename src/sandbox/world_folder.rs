@@ -8,8 +8,8 @@
 //! work            the path of the host folder that the world can write to
 //! root/           the mount point of the private root; always empty from outside
 //! host/           replaces disk/ if the world runs directly on the host
-//! disk/           persistent data: keeper/ lxc/ data/ mnt/ srv/ home/ glusterd/,
-//!                 and layers/ with the world's changes to /etc and /var
+//! disk/           persistent data: rootfs/ keeper/ lxc/ data/ mnt/ srv/ home/ glusterd/,
+//!                 and layers/ with each server's changes to /etc and /var
 //! ```
 //!
 //! **The world sees only the folders in `disk`, each at its own mount point.** It therefore cannot
@@ -133,7 +133,8 @@ impl Place {
         let _ = fs::remove_file(self.socket());
         let socket = socket(AddressFamily::Unix, SockType::Stream, SockFlag::SOCK_CLOEXEC, None)
             .when(making)?;
-        let dir = File::open(&self.dir).when(making)?; // a path through the descriptor always fits in a socket address
+        // A path through the descriptor always fits in a socket address.
+        let dir = File::open(&self.dir).when(making)?;
         let name = format!("/proc/self/fd/{}/keeper.sock", dir.as_raw_fd());
         UnixAddr::new(name.as_str())
             .and_then(|address| bind(socket.as_raw_fd(), &address))
@@ -256,7 +257,8 @@ impl Place {
                     let _ = self.remove();
                 }
             }
-            Err(_) => drop(fs::remove_dir(&self.dir)), // being created or removed; this succeeds only if it is empty
+            // It is being created or removed. This succeeds only if it is empty.
+            Err(_) => drop(fs::remove_dir(&self.dir)),
         }
     }
 }

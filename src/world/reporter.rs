@@ -166,15 +166,23 @@ impl Reporter {
     }
 }
 
+/// The file that holds a server's built-in name, which the `hostname` command does not change.
+pub(crate) const SERVER_NAME_FILE: &str = "/run/terrarium-server";
+
+/// Returns the built-in name of the server that this process runs on, or else the host name.
+pub(crate) fn own_machine() -> Name {
+    std::fs::read_to_string(SERVER_NAME_FILE).unwrap_or_else(|_| {
+        nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned()
+    })
+}
+
 /// Flags that keep a command in the foreground. A restarted process has no terminal, so they are
 /// removed.
 const IN_FRONT: [&str; 3] = ["--no-daemon", "--foreground", "-F"];
 
 /// Returns this process's command line, with the arguments in `also` added if they are missing.
 fn own_recipe(also: Vec<String>) -> Recipe {
-    let machine = nix::unistd::gethostname()
-        .map(|name| name.to_string_lossy().into_owned())
-        .unwrap_or_default();
+    let machine = own_machine();
     let folder = std::env::current_dir().unwrap_or_default().to_string_lossy().into_owned();
     let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let mut words: Vec<String> = words.filter(|word| !IN_FRONT.contains(&word.as_str())).collect();
