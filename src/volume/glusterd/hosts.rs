@@ -10,9 +10,8 @@ use std::net::{IpAddr, Ipv4Addr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use super::pending::names;
 use crate::i18n::Message;
-use crate::sandbox::machines;
+use crate::sandbox::{machines, names};
 
 /// The environment variable that overrides the name of the current server.
 pub(super) const SERVER: &str = "TERRARIUM_SERVER";
@@ -43,7 +42,7 @@ pub fn server_name(host: &str) -> String {
 /// Returns the name of the server that this process runs on. `hostname` does not change it.
 pub(super) fn own_name() -> String {
     let in_container = || CONTAINER_ADDRESS.map(|address| address.to_string());
-    std::env::var(SERVER).ok().or_else(in_container).unwrap_or_else(names::current)
+    std::env::var(SERVER).ok().or_else(in_container).unwrap_or_else(machines::current)
 }
 
 /// Returns the folder that holds all files of `server`, if `$TERRARIUM_ROOT` is set.

@@ -159,11 +159,3 @@ pub(crate) mod scrub {
 pub(crate) fn mark_for_heal(_: &std::path::Path, _: &str) -> std::io::Result<()> {
     Ok(())
 }
-pub(crate) mod names {
-    pub fn resolve(host: &str) -> Option<std::net::Ipv4Addr> {
-        crate::sandbox::machines::address(host)
-    }
-    pub fn current() -> String {
-        nix::unistd::gethostname().ok().and_then(|name| name.into_string().ok()).unwrap_or_default()
-    }
-}
