@@ -67,5 +67,5 @@ gluster-about-storage-max-hardlinks = The most hard links that a file can have. 
 gluster-about-storage-node-uuid-pathinfo = Whether the pathinfo attribute shows server UUIDs instead of host names.
 gluster-about-storage-owner-gid = The group of the volume's root directory.
 gluster-about-storage-owner-uid = The owner of the volume's root directory.
-gluster-about-terrarium-heal-majority = Whether identical copies on a majority of bricks resolve a split-brain. Not in GlusterFS.
+gluster-about-terrarium-heal-majority = Whether a quorum of a set's bricks heals while another brick is down. Not in GlusterFS.
 gluster-about-terrarium-restart-bricks = Whether glusterd restarts a brick that has died. Not in GlusterFS.

@@ -3,9 +3,9 @@
 use super::session::{Failure, Outcome, Session, say};
 use super::xml::leaf;
 use crate::volume::glusterd::hosts::server_name;
-use crate::volume::glusterd::pending::rpc_admin::{Query, Report};
 use crate::volume::glusterd::protocol::{About, CliPeers};
 use crate::volume::glusterd::volfile;
+use crate::volume::rpc::admin::{Query, Report};
 
 /// The sections to which GlusterFS can limit a statedump. Here a dump is always complete.
 const SECTIONS: [&str; 8] = ["all", "mem", "iobuf", "callpool", "priv", "fd", "inode", "history"];

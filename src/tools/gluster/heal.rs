@@ -213,9 +213,9 @@ fn entry_text(entry: &Waiting, form: Form) -> String {
 
 /// Returns one line for each out-of-date brick: `server3:/data/gv0 missed: data, metadata`.
 fn reasons(entry: &Waiting) -> String {
-    let mut missed: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-    for (brick, kind) in &Vec::<(String, Kind)>::with_capacity(usize::from(entry.healing)) {
-        missed.entry(brick.clone()).or_default().push(match kind {
+    let mut missed: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (brick, kind) in &entry.accused {
+        missed.entry(brick).or_default().push(match kind {
             Kind::Data => "data",
             Kind::Metadata => "metadata",
             Kind::Entry => "entries",
@@ -224,8 +224,8 @@ fn reasons(entry: &Waiting) -> String {
     if missed.is_empty() {
         return format!("    {}\n", told("gluster-heal-dirty", &[]));
     }
-    let line = |(brick, kinds): (String, Vec<&str>)| {
-        let text = told("gluster-heal-missed", &[("brick", &*brick), ("kinds", &kinds.join(", "))]);
+    let line = |(brick, kinds): (&str, Vec<&str>)| {
+        let text = told("gluster-heal-missed", &[("brick", brick), ("kinds", &kinds.join(", "))]);
         format!("    {text}\n")
     };
     missed.into_iter().map(line).collect()

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use super::session::{Failure, Outcome, Session, warn};
 use super::xml::{Node, leaf, node};
 use crate::volume::glusterd::change::Change;
-use crate::volume::glusterd::pending::rpc_admin::{FopLatency, Period, Query, Report};
 use crate::volume::options::Settings;
+use crate::volume::rpc::admin::{FopLatency, Period, Query, Report};
 
 const FOP_HEADER: &str = concat!(
     " %-latency   Avg-latency   Min-Latency   Max-Latency   No. of calls         Fop\n",

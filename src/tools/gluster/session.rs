@@ -6,14 +6,14 @@ use std::time::Duration;
 use super::xml::{self, Node};
 use crate::files::typed;
 use crate::tools::output;
+use crate::volume::client::admin;
 use crate::volume::client::volfile_server::{Manager, Source};
 use crate::volume::definition::{Brick, Volume};
 use crate::volume::glusterd::change::{Change, Op};
-use crate::volume::glusterd::pending::admin;
-use crate::volume::glusterd::pending::rpc_admin as brick;
 use crate::volume::glusterd::protocol::{About, CliChange, CliQuery, CliVolumes, Query, Report};
 use crate::volume::glusterd::{ServerPaths, ensure_manager, store};
 use crate::volume::handshake::Request;
+use crate::volume::rpc::admin as brick;
 
 /// How long a command waits for glusterd.
 const TIMEOUT: Duration = Duration::from_secs(600);

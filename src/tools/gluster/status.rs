@@ -10,10 +10,10 @@ use super::rebalance::human_size;
 use super::session::{Failure, Outcome, Session, warn};
 use super::xml::{Node, leaf, node};
 use crate::volume::definition::{Brick, Volume};
-use crate::volume::glusterd::pending::rpc_admin as admin;
 use crate::volume::glusterd::protocol::{About, BrickReport, Disk, Report};
 use crate::volume::glusterd::task::{Task, state_label};
 use crate::volume::handshake::DefragState;
+use crate::volume::rpc::admin;
 
 const LINE: &str = "------------------------------------------------------------------------------";
 

@@ -6,7 +6,7 @@ use super::session::{Failure, Outcome, Session, warn};
 use super::xml::{Node, leaf, node};
 use crate::volume::definition::Volume;
 use crate::volume::glusterd::log::format_time;
-use crate::volume::glusterd::pending::rpc_admin::{Metric, Query, Report, Top};
+use crate::volume::rpc::admin::{Metric, Query, Report, Top};
 use crate::volume::xattr::Time;
 
 /// The metrics, in the order of their `topOp` numbers.

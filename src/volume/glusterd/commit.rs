@@ -12,8 +12,8 @@ use super::daemons::key;
 use super::server::Manager;
 use super::{disk, hooks};
 use crate::i18n::Message;
+use crate::volume::brick::posix::mark_for_heal;
 use crate::volume::definition::{Brick, Status, Volume};
-use crate::volume::glusterd::pending::mark_for_heal;
 
 impl Manager {
     /// Returns an error if this server cannot make the change.

@@ -27,7 +27,6 @@ mod hooks;
 pub mod hosts;
 pub(crate) mod log;
 pub mod peer;
-pub(crate) mod pending;
 pub mod process;
 pub mod protocol;
 pub mod query;

@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 use super::protocol::Scrub;
 use super::server::Manager;
 use crate::files::stored;
+use crate::volume::client::scrub;
 use crate::volume::client::volfile_server::Source;
 use crate::volume::definition::{Status, Volume};
-use crate::volume::glusterd::pending::scrub;
 use crate::volume::options::{self, Settings};
 
 /// The interval at which the schedules are checked.

@@ -43,7 +43,7 @@ pub struct Settings {
     pub data_self_heal: bool,
     pub metadata_self_heal: bool,
     pub entry_self_heal: bool,
-    /// Whether self-heal resolves a split-brain in favour of identical copies on a majority.
+    /// Whether a quorum of a set's bricks heals while another brick is down.
     pub heal_majority: bool,
     pub eager_lock: bool,
     pub min_free_disk: MinFree,

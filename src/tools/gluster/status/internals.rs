@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt::{Display, Write as _};
 
 use crate::tools::gluster::xml::{Node, leaf, node};
-use crate::volume::glusterd::pending::rpc_admin::{ClientStatus, Status};
+use crate::volume::rpc::admin::{ClientStatus, Status};
 
 const LINE: &str = "----------------------------------------------";
 /// The fields of mallinfo(3), in the order in which a brick reports them.
