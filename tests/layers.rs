@@ -27,7 +27,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("diagram", &["world", "lab", "raft", "union", "volume", "container"]),
     ("settings", &["world", "diagram"]),
     ("tui", &["diagram", "settings", "world", "lab", "raft", "union", "volume", "container"]),
-    ("report", &["world", "lab", "tui", "diagram", "raft", "union", "volume", "container"]),
+    ("report", &["world", "lab", "diagram", "raft", "union", "volume", "container"]),
 ];
 
 /// Names that pure modules must not use: clocks, sockets, files, threads, randomness and the async
@@ -380,4 +380,13 @@ fn a_cycle_through_a_parent_module_is_found_unless_the_parent_only_re_exports() 
     };
     assert_eq!(cycles(&files("use child::Thing;")), ["a, a/child, b"]);
     assert!(cycles(&files("pub use child::Thing;")).is_empty());
+}
+
+/// `tools` has no row in the table of layers, because it may use everything except the screen.
+#[test]
+fn tools_do_not_import_the_screen() {
+    let mut files = Vec::new();
+    sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tools"), &mut files);
+    files.retain(|file| without_tests(&fs::read_to_string(file).unwrap()).contains("crate::tui"));
+    assert!(files.is_empty(), "these import `tui`; use `diagram` or `settings`: {files:?}");
 }

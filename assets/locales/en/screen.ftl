@@ -543,8 +543,10 @@ screen-empty-journal = this folder does not contain a journal; use the `journal`
 settings-unusable = warning: language and theme are not being loaded or saved: { $why }
 
 # Hints after a failed shell command
-full-width-character = This command contains { $found } ({ $code }), which the shell does not treat as { $ascii }. Switch your input method to English and type { $ascii } instead.
-full-width-space = This command contains a full-width or non-breaking space ({ $code }), which does not separate words in the shell. Replace it with an ordinary space.
+full-width-character = This command contains { $found } ({ $code }), which the shell does not treat as { $ascii }.
+    Switch your input method to English and type { $ascii } instead.
+full-width-space = This command contains a full-width or non-breaking space ({ $code }).
+    The shell does not split words there: replace it with an ordinary space.
 # The timeline and the union diagram
 timeline-title = History
 timeline-earlier = +{ $n } earlier

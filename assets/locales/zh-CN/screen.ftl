@@ -532,8 +532,10 @@ screen-empty-journal = 该目录中没有事件日志；请指定某个世界的
 settings-unusable = 警告：无法读取或保存语言和配色设置：{ $why }
 
 # Hints after a failed shell command
-full-width-character = 命令中含有全角字符 { $found }（{ $code }），shell 不会把它当作 { $ascii }。请切换到英文输入法，改为输入 { $ascii }。
-full-width-space = 命令中含有全角空格或不换行空格（{ $code }），shell 不会用它分隔参数。请改用半角空格。
+full-width-character = 命令中含有全角字符 { $found }（{ $code }），shell 不会把它当作 { $ascii }。
+    请切换到英文输入法，改为输入 { $ascii }。
+full-width-space = 命令中含有全角空格或不换行空格（{ $code }）。
+    shell 不会用它分隔参数，请改用半角空格。
 # The timeline and the union diagram
 timeline-title = 历史
 timeline-earlier = 更早 { $n } 段
