@@ -47,7 +47,7 @@ fn autostart_follows_the_order_and_runs_the_hooks() {
         for hook in pre-start start-host post-stop; do
             echo "lxc.hook.$hook = echo >> $PWD/hooks" >> /var/lib/lxc/c2/config
         done
-        lxc-autostart -L; lxc-autostart -L -g db
+        lxc-autostart -L; lxc-autostart -L --group db
         lxc-autostart; lxc-ls --running; lxc-top -b | cut -d ' ' -f 1; lxc-autostart -k
         test -e /var/lib/lxc/c2/rootfs/begun && cat hooks
         await 'lxc-start c1; lxc-stop -k c1; grep -q "c1.*STOPPED" changes'

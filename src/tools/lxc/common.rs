@@ -34,7 +34,9 @@ struct Output {
 }
 
 // The options of every command. (A doc comment here would replace the command's own description.)
+// Like LXC's own commands, they accept any unambiguous prefix of a long option.
 #[derive(clap::Args, Debug)]
+#[command(infer_long_args = true)]
 pub(super) struct Common {
     /// Directory of the containers
     #[arg(short = 'P', long, value_name = "PATH", default_value = LXC_PATH)]
