@@ -14,9 +14,9 @@ fn a_server_reports_a_package_as_installed_only_if_its_command_exists() {
             test $((installed == 0)) = $((exists == 0)) || echo "untrue: $pair"
         done
         apt install no-such-package; echo $?; apt remove lxc; echo $?; apt show lxc | head -n 2
-        grep link /etc/lxc/default.conf; grep -c USE_LXC_BRIDGE /etc/default/lxc-net"#;
+        grep link /etc/lxc/default.conf"#;
     let expected =
-        "100\n100\nPackage: lxc\nStatus: install ok installed\nlxc.net.0.link = lxcbr0\n1\n";
+        "100\n100\nPackage: lxc\nStatus: install ok installed\nlxc.net.0.link = lxcbr0\n";
     check_as(Who::User, script, expected, &["E: Unable to locate package no-such-package"]);
 }
 

@@ -42,17 +42,6 @@ pub(crate) fn create_default_bridge() -> Result<(), Error> {
     bridge(&open()?, BRIDGE).map(drop)
 }
 
-/// Returns the text of `/etc/default/lxc-net`, which describes `lxcbr0`.
-pub(crate) fn bridge_settings() -> String {
-    let gateway = default_gateway();
-    let [a, b, c, _] = gateway.octets();
-    format!(
-        "# In a world these settings are fixed: editing this file has no effect.\n\
-         USE_LXC_BRIDGE=\"true\"\nLXC_BRIDGE=\"{BRIDGE}\"\nLXC_ADDR=\"{gateway}\"\n\
-         LXC_NETWORK=\"{a}.{b}.{c}.0/{BRIDGE_PREFIX}\"\n"
-    )
-}
-
 /// Assigns addresses to the interfaces that have none, for a container in the default directory.
 pub fn assign(spec: &mut Spec) -> Result<(), Error> {
     assign_for(&ContainerDir::new(&spec.name), spec)

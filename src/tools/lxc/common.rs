@@ -15,8 +15,8 @@ use crate::container::runtime::Error;
 use crate::container::runtime::client::Client;
 use crate::container::runtime::store::{ContainerDir, LXC_PATH};
 use crate::container::wording::explain;
+use crate::diagram::width::plain;
 use crate::tools::args::own_name;
-use crate::tui::width::plain;
 use crate::world::reporter::Introduction;
 use crate::world::{Reporter, What, wire};
 

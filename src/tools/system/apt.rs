@@ -19,10 +19,10 @@ use crate::container::distribution::architecture;
 use crate::container::packages::{self, CATALOGUE};
 use crate::container::runtime::host_programs;
 use crate::container::wording::explain;
+use crate::diagram::width::plain;
 use crate::i18n::Message;
 use crate::tools::args::own_name;
 use crate::tools::output::say;
-use crate::tui::width::plain;
 
 /// Runs the package manager whose name this program was called by. The default is `apt`.
 pub fn main(args: &[OsString]) -> ExitCode {

@@ -1,7 +1,7 @@
 //! Which packages a server or a container has, and how a container gets more.
 
 use std::fs;
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::container::image::OWN_PATH;
@@ -73,8 +73,6 @@ impl Installer {
         if self == Self::Server && name.starts_with("lxc") {
             // `lxc-create` and `lxc-start` repeat these steps and report any failure.
             let _ = (store::default_config(), network::create_default_bridge());
-            let _ = fs::File::create_new("/etc/default/lxc-net")
-                .and_then(|mut file| file.write_all(network::bridge_settings().as_bytes()));
         }
     }
 
