@@ -15,8 +15,8 @@ use crate::container::runtime::Error;
 use crate::container::runtime::client::Client;
 use crate::container::runtime::store::{ContainerDir, LXC_PATH};
 use crate::container::wording::explain;
+use crate::diagram::width::plain;
 use crate::tools::args::own_name;
-use crate::tui::width::plain;
 use crate::world::reporter::Introduction;
 use crate::world::{Reporter, What, wire};
 
@@ -34,7 +34,9 @@ struct Output {
 }
 
 // The options of every command. (A doc comment here would replace the command's own description.)
+// Like LXC's own commands, they accept any unambiguous prefix of a long option.
 #[derive(clap::Args, Debug)]
+#[command(infer_long_args = true)]
 pub(super) struct Common {
     /// Directory of the containers
     #[arg(short = 'P', long, value_name = "PATH", default_value = LXC_PATH)]
