@@ -63,10 +63,10 @@ pub(super) struct ReportArgs {
     #[arg(long, conflicts_with = "file")]
     commands: bool,
     /// Leave these commands out of the report; this is remembered.
-    #[arg(long, value_name = "NUMBER", num_args = 1.., value_delimiter = ',', conflicts_with = "file")]
+    #[arg(long, value_name = "NUMBER", num_args = 1.., conflicts_with = "file")]
     hide: Vec<String>,
     /// Include these commands in the report; this is remembered.
-    #[arg(long, value_name = "NUMBER", num_args = 1.., value_delimiter = ',', conflicts_with = "file")]
+    #[arg(long, value_name = "NUMBER", num_args = 1.., conflicts_with = "file")]
     show: Vec<String>,
     /// The course file to read the submission with.
     #[arg(long, value_name = "FILE", requires = "file")]
@@ -160,19 +160,16 @@ fn write(
     if !(args.docx || args.pdf) {
         return Ok(());
     }
-    let folder = progress::folder();
-    let mut settings = Settings::load(&folder)?;
-    let mut write_copy = |extension: &str, bytes: &[u8]| {
-        let path = output::write_copy(out, extension, bytes, &mut settings.written)?;
-        println!("{}", output::shown(&path));
-        Ok::<(), Failure>(settings.save(&folder)?)
-    };
     let docx = docx::docx(&paper, texts).map_err(|error| io_error(out, error))?;
     if args.docx {
-        write_copy("docx", &docx)?;
+        let folder = progress::folder();
+        let mut settings = Settings::load(&folder)?;
+        let path = output::write_copy(out, "docx", &docx, &mut settings.written)?;
+        settings.save(&folder)?;
+        println!("{}", output::shown(&path));
     }
     if args.pdf {
-        write_copy("pdf", &pdf::convert(&page, &docx, out)?)?;
+        output::write_pdf(&output::sibling(out, "pdf"), &pdf::convert(&page, &docx, out)?)?;
     }
     Ok(())
 }

@@ -341,8 +341,9 @@ mod tests {
             what: What::Closed,
         };
         let mut kept = serde_json::to_value(Evidence::default()).unwrap();
-        let bygone = serde_json::json!({ "seq": 1, "id": "n1#1", "at": 0, "who": "n1", "what": { "bygone": {} } });
-        kept["events"] = serde_json::json!([bygone, known]);
+        let mut unknown = serde_json::to_value(&known).unwrap();
+        (unknown["seq"], unknown["what"]) = (1.into(), serde_json::json!({ "removed": {} }));
+        kept["events"] = serde_json::json!([unknown, known]);
         let evidence: Evidence = serde_json::from_value(kept).unwrap();
         assert_eq!(evidence.events.iter().map(|event| event.seq).collect::<Vec<_>>(), [2]);
     }

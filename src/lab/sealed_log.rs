@@ -84,9 +84,10 @@ pub(crate) fn newest_format(text: &str) -> u64 {
     records(text).filter_map(format).max().unwrap_or(2)
 }
 
-/// Returns true if the log has a complete record of the step.
+/// Returns true if the log has an intact record of the step.
 pub(crate) fn has_step(text: &str, step: &StepName) -> bool {
-    records(text).any(|json| serde_json::from_str::<StepName>(json).is_ok_and(|name| name == *step))
+    let is_of_step = |json| serde_json::from_str::<StepName>(json).is_ok_and(|name| name == *step);
+    read(text).into_iter().flatten().any(is_of_step)
 }
 
 /// Returns the chain hash of the log's last line.

@@ -169,7 +169,12 @@ impl CourseFile {
         let invalid = |why| {
             Message::new("course-file-invalid").with("path", path.display()).nested("why", why)
         };
-        let mut course = Self::parse(&decoded.text).map_err(invalid)?;
+        let mut course = Self::parse(&decoded.text)
+            // Text pasted from a web page or a chat has no-break spaces, which YAML rejects.
+            .or_else(|why| {
+                Self::parse(&decoded.text.replace(['\u{a0}', '\u{3000}'], " ")).or(Err(why))
+            })
+            .map_err(invalid)?;
         let base = path.parent().unwrap_or(Path::new("."));
         course.labs.iter_mut().try_for_each(|lab| lab.pack(base)).map_err(invalid)?;
         course.validate().map_err(invalid)?;

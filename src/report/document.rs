@@ -269,7 +269,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Returns the record that the page shows: a redo that passes the checks, or else the first pass.
+    /// Returns the record that the page shows: a redo that passes the checks, or else the first
+    /// pass.
     fn shown_page(&self, lab: &Lab, step: &Step) -> Option<&Page> {
         let first = self.hand_in.page(&lab.id, &step.id)?;
         let is_redo =

@@ -110,7 +110,8 @@ pub(crate) fn docx(paper: &Paper, texts: &Texts) -> io::Result<Vec<u8>> {
 const PLACEHOLDER: &str = "drawing";
 
 /// Puts each drawing in place of the text in a paragraph of the style `Figure`, because `docx-rs`
-/// cannot write shapes. Users' text is escaped, so it cannot imitate the tags that are searched for.
+/// cannot write shapes. Users' text is escaped, so it cannot imitate the tags that are searched
+/// for.
 fn insert_drawings(xml: &str, drawings: Vec<String>) -> String {
     const FIGURE: &str = "<w:pStyle w:val=\"Figure\"";
     let text = format!("<w:t xml:space=\"preserve\">{PLACEHOLDER}</w:t>");

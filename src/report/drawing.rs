@@ -1,7 +1,7 @@
 //! Lays out a sequence diagram as lines and labels, which both SVG and Word can draw.
 //!
-//! The lanes take the left part of the drawing and each row's sentence the right part, so text never
-//! overlaps an arrow. All lengths are in points.
+//! The lanes take the left part of the drawing and each row's sentence the right part, so text
+//! never overlaps an arrow. All lengths are in points.
 
 use std::collections::HashMap;
 

@@ -34,6 +34,8 @@ pub(super) fn mark(commands: &mut [Command], expected: &[String]) {
 /// Returns the share of words that two command lines have in common, from 0 to 1.
 fn similarity(expected: &str, typed: &str) -> f64 {
     fn words(line: &str) -> Vec<&str> {
+        // A trailing comment is not part of the command.
+        let line = line.split("  #").next().unwrap_or(line);
         let words = line.split(|c: char| c.is_whitespace() || ";,'\"".contains(c));
         words.filter(|word| !["", "sudo"].contains(word)).collect()
     }

@@ -52,7 +52,8 @@ pub(super) enum Weight {
     Detail,
     #[default]
     Normal,
-    /// A fault, an election, a commit, a step-down, a vote refused for a stale log, or a truncation.
+    /// A fault, an election, a commit, a step-down, a vote refused for a stale log, or a
+    /// truncation.
     Deciding,
 }
 

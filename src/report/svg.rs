@@ -151,7 +151,8 @@ fn texts(svg: &mut String, cells: &[(Cell, Cell)], y: usize, palette: &mut Palet
         let (x, y, width) = (from * CELL.0, y + 13, (to - from) * CELL.0);
         let _ = write!(
             svg,
-            "<text class=\"c{class}{bold}\" x=\"{x}\" y=\"{y}\" textLength=\"{width}\">{text}</text>"
+            "<text class=\"c{class}{bold}\" x=\"{x}\" y=\"{y}\" \
+             textLength=\"{width}\">{text}</text>"
         );
     }
 }

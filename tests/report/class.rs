@@ -40,7 +40,8 @@ steps:
 const TEXTS: &str = "
 title: a lab
 steps:
-  write: {title: write, goal: write, hints: [a], debrief: done, predict: {which: {ask: 'which for {value}?', because: so}}}
+  write: {title: write, goal: write, hints: [a], debrief: done,
+    predict: {which: {ask: 'which for {value}?', because: so}}}
   read: {title: read, goal: read, hints: [a], debrief: done}
 ";
 

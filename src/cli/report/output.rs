@@ -33,6 +33,16 @@ pub(super) fn write_report(path: &Path, text: &str) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Writes the PDF of `terrarium report --pdf` and prints its path. Only a PDF file is replaced.
+pub(super) fn write_pdf(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
+    if !is_replaceable(path, |old| old.starts_with(b"%PDF")) {
+        return Err(Message::new("report-not-ours").with("file", path.display()).into());
+    }
+    write_atomically(path, bytes).map_err(|error| io_error(path, error))?;
+    println!("{}", shown(path));
+    Ok(())
+}
+
 /// Writes a Word or PDF copy of the report `page`, and returns its path.
 ///
 /// The student may have edited an earlier copy. A file is therefore replaced only if its hash is

@@ -56,7 +56,8 @@ fn shape(
     let [x, y, width, height] = [at.0, at.1, size.0, size.1].map(emu);
     format!(
         "<wps:wsp><wps:cNvPr id=\"{id}\" name=\"Shape {id}\"/><wps:cNvSpPr/><wps:spPr>\
-         <a:xfrm{flips}><a:off x=\"{x}\" y=\"{y}\"/><a:ext cx=\"{width}\" cy=\"{height}\"/></a:xfrm>\
+         <a:xfrm{flips}><a:off x=\"{x}\" y=\"{y}\"/>\
+         <a:ext cx=\"{width}\" cy=\"{height}\"/></a:xfrm>\
          <a:prstGeom prst=\"{geometry}\"><a:avLst/></a:prstGeom>{paint}</wps:spPr>{body}</wps:wsp>"
     )
 }
