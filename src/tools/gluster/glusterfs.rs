@@ -101,10 +101,8 @@ fn source(arguments: &Arguments) -> Source {
 
 /// Returns `--machine` if given, else a daemon's server, else the current machine.
 fn machine(arguments: &Arguments) -> String {
-    let own =
-        || nix::unistd::gethostname().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
     let server = || arguments.servers.first().filter(|_| arguments.process_name != "fuse").cloned();
-    arguments.machine.clone().or_else(server).unwrap_or_else(own)
+    arguments.machine.clone().or_else(server).unwrap_or_else(crate::sandbox::machines::current)
 }
 
 /// The line that the mount process prints when it is ready.

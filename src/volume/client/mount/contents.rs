@@ -8,6 +8,7 @@ use fuser::{FileAttr, FileHandle, FopenFlags, INodeNo, OpenFlags};
 use super::attr::stale;
 use super::fs::Fs;
 use super::inodes::is_writable;
+use super::virtual_files;
 use crate::volume::client::trace::{self, Telling};
 use crate::volume::client::wire::Call;
 use crate::volume::gfid::Gfid;
@@ -21,6 +22,9 @@ impl Fs {
         flags: OpenFlags,
         uid: u32,
     ) -> Result<FopenFlags, i32> {
+        if self.0.virtual_files.contains(ino) && flags.0 & libc::O_ACCMODE == libc::O_RDONLY {
+            return Ok(FopenFlags::FOPEN_DIRECT_IO);
+        }
         let (gfid, files) = (self.gfid(ino)?, &self.0.session.files);
         if flags.0 & libc::O_ACCMODE != libc::O_RDONLY && self.0.settings().read_only {
             return Err(libc::EROFS);
@@ -142,6 +146,9 @@ impl Fs {
     }
 
     pub(super) fn read_file(&self, ino: INodeNo, offset: u64, size: u32) -> Result<Bytes, i32> {
+        if let Some(node) = self.virtual_node(ino) {
+            return virtual_files::contents(node?, offset, size);
+        }
         let gfid = self.gfid(ino)?;
         self.0.buffers.drain(gfid);
         self.0.session.files.read(gfid, offset, size)
@@ -206,6 +213,9 @@ impl Fs {
     }
 
     pub(super) fn target(&self, ino: INodeNo) -> Result<Bytes, i32> {
+        if let Some(node) = self.virtual_node(ino) {
+            return virtual_files::contents(node?, 0, u32::MAX);
+        }
         let gfid = self.gfid(ino)?;
         self.0.session.files.tell(gfid, &Fop::Readlink { gfid })?.bytes()
     }

@@ -118,7 +118,8 @@ impl Filesystem for Fs {
     }
 
     fn getattr(&self, _req: &Request, ino: INodeNo, _fh: Option<FileHandle>, reply: ReplyAttr) {
-        self.attributes(reply, self.stat(ino));
+        let ttl = if self.0.virtual_files.contains(ino) { Ttl::default() } else { self.0.ttl() };
+        answer!(reply, self.stat(ino), attr => reply.attr(&ttl.attribute, &attr));
     }
 
     fn setattr(

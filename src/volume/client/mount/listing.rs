@@ -9,6 +9,7 @@ use fuser::{FileAttr, FileType, Generation, INodeNo, ReplyDirectory, ReplyDirect
 
 use super::attr::{attr, bare, kind_of};
 use super::fs::Fs;
+use super::virtual_files;
 use crate::volume::rpc::{Entry, Inode};
 
 /// The entries `.` and `..`, with their offsets.
@@ -19,8 +20,10 @@ impl Fs {
         if let Some(listing) = self.0.inodes.listing(fh).filter(|_| offset > 0) {
             return Ok(listing);
         }
-        let gfid = self.gfid(ino)?;
-        let entries = self.0.session.files.readdir(gfid, true)?;
+        let entries = match self.virtual_node(ino) {
+            Some(node) => virtual_files::entries(node?)?,
+            None => self.0.session.files.readdir(self.gfid(ino)?, true)?,
+        };
         Ok(self.0.inodes.keep_listing(fh, entries))
     }
 
@@ -60,7 +63,7 @@ impl Fs {
             }
         }
         for (n, entry) in (3..).zip(listing.iter()).skip(seen(offset)) {
-            let number = entry.inode.as_ref().map_or(n, |i| i.gfid.ino());
+            let number = entry.inode.as_ref().map_or(n | 1 << 62, |i| i.gfid.ino());
             if reply.add(INodeNo(number), n, kind_of(entry.kind), OsStr::from_bytes(&entry.name)) {
                 break;
             }

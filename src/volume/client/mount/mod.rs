@@ -10,7 +10,9 @@ mod fs;
 mod inodes;
 mod listing;
 mod locks;
+mod meta;
 mod names;
+mod virtual_files;
 mod virtual_xattrs;
 mod write_behind;
 mod xattrs;
@@ -29,6 +31,7 @@ use parking_lot::Mutex;
 
 use self::inodes::Inodes;
 use self::locks::FileLocks;
+use self::virtual_files::VirtualFiles;
 use self::write_behind::Buffers;
 use super::connection::Word;
 use super::dht::{Files, Graph};
@@ -75,6 +78,7 @@ pub struct Mounted {
     buffers: Buffers,
     inodes: Inodes,
     locks: FileLocks,
+    virtual_files: VirtualFiles,
     kernel: Kernel,
     /// The parsed options of the graph that was last used.
     settings: Mutex<(Arc<Graph>, Arc<Settings>)>,
@@ -173,6 +177,7 @@ pub(super) fn serve_with(
         inodes: Inodes::new(find_root(&session.files, &options.subdirectory)?),
         buffers: Buffers::new(session.clone()),
         locks: FileLocks::default(),
+        virtual_files: VirtualFiles::new(point.display().to_string()),
         kernel: Kernel::open()?,
         settings: Mutex::new((graph.clone(), Arc::new(Settings::of(&graph.volume)))),
         kernel_caches: AtomicBool::new(false),

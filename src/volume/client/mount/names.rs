@@ -9,7 +9,7 @@ use fuser::{FileAttr, INodeNo, RenameFlags, Request};
 use super::Ttl;
 use super::attr::{attr, stale};
 use super::fs::Fs;
-use super::inodes::name as blob;
+use super::inodes::{Known, name as blob};
 use crate::volume::client::connection::now;
 use crate::volume::client::heal;
 use crate::volume::client::trace::{self, Telling};
@@ -18,7 +18,13 @@ use crate::volume::rpc::{Change, Iatt, Inode, Node, UNMASKED_MODE};
 
 impl Fs {
     pub(super) fn gfid(&self, ino: INodeNo) -> Result<Gfid, i32> {
-        self.0.inodes.get(ino.0).map(|k| k.gfid)
+        self.known(ino).map(|known| known.gfid)
+    }
+
+    /// Returns a real inode. Fails with EPERM for a virtual file, which cannot be changed.
+    pub(super) fn known(&self, ino: INodeNo) -> Result<Known, i32> {
+        let known = self.0.inodes.get(ino.0);
+        known.map_err(|errno| if self.0.virtual_files.contains(ino) { libc::EPERM } else { errno })
     }
 
     /// Counts a lookup of an inode, and returns its attributes for the kernel's reply.
@@ -80,7 +86,10 @@ impl Fs {
                     .ok_or(libc::EIO)?;
                 Ok((self.register(&known), Ttl::default()))
             }
-            Err(errno) => Err(errno),
+            Err(errno) => {
+                let found = self.virtual_lookup(parent, name).unwrap_or(Err(errno));
+                found.map(|attr| (attr, Ttl::default()))
+            }
         }
     }
 
@@ -94,6 +103,9 @@ impl Fs {
     }
 
     pub(super) fn stat(&self, ino: INodeNo) -> Result<FileAttr, i32> {
+        if let Some(node) = self.virtual_node(ino) {
+            return Ok(self.0.virtual_files.attr(ino, &node?));
+        }
         let gfid = self.gfid(ino)?;
         self.0.buffers.drain(gfid);
         match self.0.session.files.stat(gfid) {
@@ -153,7 +165,7 @@ impl Fs {
         change: Change,
         size: Option<u64>,
     ) -> Result<FileAttr, i32> {
-        let known = self.0.inodes.get(ino.0)?;
+        let known = self.known(ino)?;
         let files = &self.0.session.files;
         if !known.is_dir {
             self.0.buffers.drain(known.gfid);

@@ -19,7 +19,7 @@ impl Fs {
         value: &[u8],
         flags: i32,
     ) -> Result<(), i32> {
-        let known = self.0.inodes.get(ino.0)?;
+        let known = self.known(ino)?;
         let (gfid, key) = (known.gfid, blob(name));
         if let Some(outcome) = virtual_xattrs::set(&self.0.session, gfid, &key, value) {
             self.0.kernel.forget_attributes(ino.0);
@@ -36,6 +36,9 @@ impl Fs {
     }
 
     pub(super) fn get_xattr(&self, ino: INodeNo, name: &OsStr) -> Result<Bytes, i32> {
+        if self.0.virtual_files.contains(ino) {
+            return Err(libc::ENODATA);
+        }
         let (gfid, key) = (self.gfid(ino)?, blob(name));
         if let Some(value) = virtual_xattrs::get(&self.0.session.files, gfid, &key) {
             return value;
@@ -48,6 +51,9 @@ impl Fs {
     }
 
     pub(super) fn list_xattrs(&self, ino: INodeNo) -> Result<Bytes, i32> {
+        if self.0.virtual_files.contains(ino) {
+            return Ok(Bytes::new());
+        }
         let gfid = self.gfid(ino)?;
         let all =
             self.0.session.files.tell(gfid, &Fop::Xattrs { gfid, internal: false })?.xattrs()?;
@@ -55,7 +61,7 @@ impl Fs {
     }
 
     pub(super) fn remove_xattr(&self, ino: INodeNo, name: &OsStr) -> Result<(), i32> {
-        let (known, key) = (self.0.inodes.get(ino.0)?, blob(name));
+        let (known, key) = (self.known(ino)?, blob(name));
         if xattr::is_internal(&key) {
             return Err(libc::EPERM);
         }

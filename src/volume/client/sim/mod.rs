@@ -1,336 +1,428 @@
-//! The simulator: real clients and real bricks in one process, and a seed that decides what happens when.
+//! The simulator: real clients and real bricks in one process, scheduled by a seed.
 //!
-//! Clients run the code of the mount and the healer over a [`Wire`] of the simulator; bricks serve real directories. Exactly one thread
-//! runs at a time: a client that sends something sleeps until the scheduler has delivered its messages one by one and
-//! picks it to go on. Between any two steps a brick may crash, a connection may break (before or after the brick did what was
-//! asked) and a client may die. At the end everything is up again and healed, and what must hold is checked.
+//! Clients run the code of the mount, the healer and the rebalance worker, including leases and
+//! caches, over a simulated [`Wire`]. Bricks serve real directories. Exactly one thread runs at a
+//! time: a client that sends a request sleeps until the scheduler has delivered its messages and
+//! picks it again. Between any two steps a brick may crash, a connection may break (before or after
+//! the brick ran the request) and a client may die.
 
-mod story;
+mod history;
+mod scenario;
 
-use parking_lot::{Condvar, Mutex};
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use std::collections::{HashMap, VecDeque};
-use std::path::PathBuf;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::time::Instant;
 
 use bytes::Bytes;
 use rand::{RngExt, rngs::StdRng};
 
-use super::afr::Set;
+use super::afr::{Set, Tuning};
+use super::dht::{Files, Graph};
+use super::lease::{Lease, Ticket};
 use super::wire::{Answer, Call, Wire};
 use crate::volume::brick::posix::Store;
 use crate::volume::brick::{Brick, Outbox};
-use crate::volume::definition::tests::volume;
+use crate::volume::definition::Volume;
 use crate::volume::gfid::Gfid;
 use crate::volume::replicate::Shape;
-use crate::volume::rpc::{Fop, Hello, Request, ToClient};
+use crate::volume::rpc::{Fop, Hello, Reply, Request, ToClient};
 use crate::volume::xattr::Time;
 
-type Mail = Arc<Mutex<Vec<(usize, usize, u64, ToClient, Bytes)>>>;
+/// Messages from bricks, each with its client, brick and connection number.
+type Mail = Arc<Mutex<Vec<((usize, usize, u64), ToClient, Bytes)>>>;
 
-struct Post {
-    client: usize,
-    kid: usize,
-    epoch: u64,
+struct Mailbox {
+    address: (usize, usize, u64),
     mail: Mail,
 }
 
-impl Outbox for Post {
+impl Outbox for Mailbox {
     fn send(&self, message: &ToClient, payload: &[u8]) {
-        let letter =
-            (self.client, self.kid, self.epoch, message.clone(), Bytes::copy_from_slice(payload));
-        self.mail.lock().push(letter);
+        self.mail.lock().push((self.address, message.clone(), Bytes::copy_from_slice(payload)));
     }
 }
 
+/// A client's connection to one brick.
 #[derive(Default)]
 struct Link {
-    /// 0: down.
+    /// The connection's number, or 0 if there is none.
     epoch: u64,
+    /// True once the brick has answered the handshake.
+    is_up: bool,
     session: u64,
+    /// Requests that the brick has not received yet.
     queue: VecDeque<(u64, Vec<Fop>, Bytes)>,
-    /// Sent and executed or waiting for a lock; not answered.
+    /// Requests that the brick has received but not answered.
     open: Vec<u64>,
+    lease: Lease,
+    /// The lease requests in flight, by request id.
+    tickets: HashMap<u64, Ticket>,
 }
 
 #[derive(Default)]
 struct Client {
+    process: &'static str,
     links: Vec<Link>,
     answers: HashMap<u64, Answer>,
-    /// The calls that the client sleeps for.
-    sleeps_for: Option<Vec<u64>>,
-    may_go: bool,
-    done: bool,
-    dead: bool,
+    /// The requests that the client is sleeping for.
+    waits_for: Option<Vec<u64>>,
+    may_run: bool,
+    is_running: bool,
+    /// False while the client is unmounted, and after it has died.
+    is_present: bool,
+    is_dead: bool,
 }
 
 struct State {
-    dirs: Vec<PathBuf>,
     bricks: Vec<Option<Arc<Brick>>>,
     clients: Vec<Client>,
-    epochs: u64,
-    calls: u64,
+    /// The last connection number or request id that was used.
+    serial: u64,
 }
 
-/// The world.
+/// The bricks, the clients and the network between them.
 pub struct Sim {
+    volume: Volume,
+    dirs: Vec<PathBuf>,
     state: Mutex<State>,
     changed: Condvar,
     mail: Mail,
     clock: AtomicU64,
+    /// The time for leases. It stands still, so a lease ends only by a recall or a disconnection.
+    instant: Instant,
+    /// The number of requests that bricks have received.
+    requests: AtomicU64,
 }
 
-/// One client's wire to the bricks.
+/// One client's wire to the bricks of one replica set.
 struct SimWire {
     sim: Arc<Sim>,
     client: usize,
+    bricks: Range<usize>,
 }
 
 impl Sim {
-    /// Bricks in fresh directories below `root`, all up, and so many clients, all connected.
-    pub fn new(root: &std::path::Path, bricks: usize, clients: usize) -> Arc<Self> {
-        let dirs: Vec<PathBuf> = (0..bricks).map(|i| root.join(format!("b{i}"))).collect();
-        dirs.iter().for_each(|d| std::fs::create_dir_all(d).unwrap());
-        let link = || Client {
-            links: (0..bricks).map(|_| Link::default()).collect(),
+    /// Starts a volume's bricks below `root`. Each process name adds a client that is not connected.
+    pub fn new(root: &Path, volume: Volume, processes: &[&'static str]) -> Arc<Self> {
+        let count = volume.bricks.len();
+        let dirs: Vec<PathBuf> = (0..count).map(|i| root.join(format!("b{i}"))).collect();
+        dirs.iter().for_each(|dir| std::fs::create_dir_all(dir).unwrap());
+        let links = || (0..count).map(|_| Link::default()).collect();
+        let clients = processes.iter().map(|&process| Client {
+            process,
+            links: links(),
             ..Client::default()
-        };
-        let state = State {
-            bricks: vec![None; bricks],
-            clients: (0..clients).map(|_| link()).collect(),
-            dirs,
-            epochs: 0,
-            calls: 0,
-        };
+        });
         let sim = Arc::new(Self {
-            state: Mutex::new(state),
+            volume,
+            dirs,
+            state: Mutex::new(State {
+                bricks: vec![None; count],
+                clients: clients.collect(),
+                serial: 0,
+            }),
             changed: Condvar::new(),
             mail: Mail::default(),
             clock: AtomicU64::new(1),
+            instant: Instant::now(),
+            requests: AtomicU64::new(0),
         });
-        (0..bricks).for_each(|i| sim.start_brick(i));
+        (0..count).for_each(|brick| sim.start_brick(brick));
         sim
     }
 
-    pub fn set(self: &Arc<Self>, client: usize) -> Set {
-        let bricks = self.state.lock().bricks.len();
-        Set::new(
-            Shape::of(&volume(bricks, bricks), 0),
-            Arc::new(SimWire { sim: self.clone(), client }),
-            None,
-        )
+    /// Returns a client's view of the volume according to this definition.
+    pub fn files(self: &Arc<Self>, client: usize, volume: &Volume) -> Files {
+        let set = |n: usize| {
+            let bricks = n * volume.replica..(n + 1) * volume.replica;
+            let wire = Arc::new(SimWire { sim: self.clone(), client, bricks });
+            Arc::new(Set::new(Shape::of(volume, n), wire, None).tuned(Tuning::of(volume, n)))
+        };
+        Files::new(Graph {
+            volume: volume.clone(),
+            sets: (0..volume.set_count()).map(set).collect(),
+        })
     }
 
-    /// A number that grows with everything that happens.
+    /// Advances the logical clock and returns its value.
     pub fn tick(&self) -> u64 {
         self.clock.fetch_add(1, Relaxed)
     }
 
-    pub fn dir(&self, brick: usize) -> PathBuf {
-        self.state.lock().dirs[brick].clone()
+    pub fn start_brick(&self, index: usize) {
+        let mut state = self.state.lock();
+        if state.bricks[index].is_none() {
+            let brick = Brick::new(Store::open(&self.dirs[index], Gfid([7; 16])).unwrap());
+            brick.configure(self.volume.clone(), Some(index), vec![]).unwrap();
+            state.bricks[index] = Some(Arc::new(brick));
+            let clients = state.clients.len();
+            drop(state);
+            (0..clients).for_each(|client| self.connect(client, index));
+        }
     }
 
-    pub fn start_brick(&self, i: usize) {
-        let mut state = self.state.lock();
-        if state.bricks[i].is_some() {
-            return;
-        }
-        state.bricks[i] =
-            Some(Arc::new(Brick::new(Store::open(&state.dirs[i], Gfid([7; 16])).unwrap())));
-        drop(state);
+    pub fn kill_brick(&self, index: usize) {
+        self.state.lock().bricks[index] = None;
         let clients = self.state.lock().clients.len();
-        (0..clients).for_each(|client| self.connect(client, i));
+        (0..clients).for_each(|client| self.disconnect(client, index));
     }
 
-    pub fn connect(&self, client: usize, kid: usize) {
-        let mut state = self.state.lock();
-        let Some(brick) = state.bricks[kid].clone() else { return };
-        if state.clients[client].dead || state.clients[client].links[kid].epoch > 0 {
-            return;
-        }
-        state.epochs += 1;
-        let epoch = state.epochs;
-        let session = brick.connect(Arc::new(Post { client, kid, epoch, mail: self.mail.clone() }));
-        let hello = Hello { client: Gfid::random(), process: "fuse".into(), brick: String::new() };
-        brick.handle(session, Request { id: 0, fops: vec![Fop::Hello(hello)] }, Bytes::new());
-        state.clients[client].links[kid] = Link { epoch, session, ..Link::default() };
-    }
-
-    /// Breaks a connection: what is under way is lost.
-    pub fn disconnect(&self, client: usize, kid: usize) {
-        let mut state = self.state.lock();
-        let link = std::mem::take(&mut state.clients[client].links[kid]);
+    /// Starts a handshake, or pings the brick if the client is already connected.
+    pub fn connect(&self, client: usize, index: usize) {
+        let state = &mut *self.state.lock();
+        let own = &mut state.clients[client];
+        let Some(brick) = state.bricks[index].as_ref().filter(|_| own.is_present) else { return };
+        state.serial += 1;
+        let (id, link, mut fop) = (state.serial, &mut own.links[index], Fop::Ping);
         if link.epoch == 0 {
+            let mailbox = Mailbox { address: (client, index, id), mail: self.mail.clone() };
+            (link.epoch, link.session) = (id, brick.connect(Arc::new(mailbox)));
+            let (client, process) = (Gfid([client as u8 + 1; 16]), own.process.into());
+            fop = Fop::Hello(Hello { client, process, brick: String::new() });
+        } else if !link.is_up {
             return;
         }
-        let who = &mut state.clients[client];
-        let lost = link.queue.iter().map(|(id, ..)| *id).chain(link.open.iter().copied());
-        lost.for_each(|id| drop(who.answers.insert(id, Answer::lost())));
-        if let Some(brick) = state.bricks[kid].clone() {
-            brick.disconnect(link.session);
+        link.tickets.insert(id, link.lease.request(self.instant));
+        link.queue.push_back((id, vec![fop], Bytes::new()));
+    }
+
+    /// Breaks a connection. Its requests and answers in flight are lost.
+    pub fn disconnect(&self, client: usize, index: usize) {
+        let state = &mut *self.state.lock();
+        let own = &mut state.clients[client];
+        let mut old = std::mem::take(&mut own.links[index]);
+        old.lease.abandon();
+        own.links[index].lease = old.lease;
+        let lost = old.queue.iter().map(|(id, ..)| *id).chain(old.open);
+        own.answers.extend(lost.map(|id| (id, Answer::lost())));
+        if let Some(brick) = state.bricks[index].as_ref().filter(|_| old.epoch > 0) {
+            brick.disconnect(old.session);
         }
-        self.changed.notify_all();
     }
 
-    pub fn kill_brick(&self, kid: usize) {
-        self.state.lock().bricks[kid] = None;
-        let clients = self.state.lock().clients.len();
-        (0..clients).for_each(|client| self.disconnect(client, kid));
+    /// Connects a client to all bricks and lets it wait for the handshakes, or renews its leases.
+    pub fn join(&self, client: usize) {
+        let mut state = self.state.lock();
+        state.clients[client].is_present = !state.clients[client].is_dead;
+        drop(state);
+        (0..self.dirs.len()).for_each(|brick| self.connect(client, brick));
+        let state = self.state.lock();
+        let ids = state.clients[client]
+            .links
+            .iter()
+            .flat_map(|link| link.tickets.keys().copied())
+            .collect();
+        drop(self.sleep(state, client, ids));
     }
 
-    /// A client dies: whatever it does from now on reaches nobody.
+    /// Disconnects a client from all bricks, as unmounting does.
+    pub fn leave(&self, client: usize) {
+        self.state.lock().clients[client].is_present = false;
+        (0..self.dirs.len()).for_each(|brick| self.disconnect(client, brick));
+    }
+
+    /// Kills a client. Its thread goes on, but reaches no brick.
     pub fn kill_client(&self, client: usize) {
-        self.state.lock().clients[client].dead = true;
-        let kids = self.state.lock().bricks.len();
-        (0..kids).for_each(|kid| self.disconnect(client, kid));
+        self.state.lock().clients[client].is_dead = true;
+        self.leave(client);
     }
 
     pub fn is_dead(&self, client: usize) -> bool {
-        self.state.lock().clients[client].dead
+        self.state.lock().clients[client].is_dead
     }
 
-    /// The client has nothing more to do.
-    pub fn finish(&self, client: usize) {
-        self.state.lock().clients[client].done = true;
+    /// Lets the scheduler take at least one step.
+    pub fn pause(&self, client: usize) {
+        drop(self.sleep(self.state.lock(), client, vec![]));
+    }
+
+    /// Sleeps until the scheduler picks this client, which it does once `ids` are answered.
+    fn sleep<'a>(
+        &self,
+        mut state: MutexGuard<'a, State>,
+        client: usize,
+        ids: Vec<u64>,
+    ) -> MutexGuard<'a, State> {
+        state.clients[client].waits_for = Some(ids);
         self.changed.notify_all();
+        self.changed.wait_while(&mut state, |state| !state.clients[client].may_run);
+        (state.clients[client].may_run, state.clients[client].waits_for) = (false, None);
+        state
     }
 
-    /// Lets a brick do the next thing that a client asked of it.
-    fn deliver(&self, client: usize, kid: usize) {
+    /// Lets a brick run a client's next request.
+    fn deliver(&self, client: usize, index: usize) {
         let mut state = self.state.lock();
-        let link = &mut state.clients[client].links[kid];
-        let Some((id, fops, payload)) = link.queue.pop_front() else { return };
+        let link = &mut state.clients[client].links[index];
+        let (id, fops, payload) = link.queue.pop_front().unwrap();
         link.open.push(id);
         let session = link.session;
-        let brick = state.bricks[kid].clone();
+        let brick = state.bricks[index].clone().unwrap();
         drop(state);
-        if let Some(brick) = brick {
-            brick.handle(session, Request { id, fops }, payload);
-        }
+        self.requests.fetch_add(1, Relaxed);
+        brick.handle(session, Request { id, fops }, payload);
     }
 
-    /// Hands out what bricks said.
-    fn hand_out(&self) {
-        let letters = std::mem::take(&mut *self.mail.lock());
-        for (client, kid, epoch, message, data) in letters {
-            let mut state = self.state.lock();
-            let link = &mut state.clients[client].links[kid];
-            if link.epoch != epoch {
-                continue;
-            }
+    /// Passes the bricks' messages to their clients.
+    fn distribute_mail(&self, state: &mut State) {
+        for ((client, index, epoch), message, data) in std::mem::take(&mut *self.mail.lock()) {
+            let own = &mut state.clients[client];
+            let link = &mut own.links[index];
             match message {
+                _ if link.epoch != epoch => {}
                 ToClient::Answer { id, results } => {
+                    if let Some(ticket) = link.tickets.remove(&id) {
+                        let granted = results == [Ok(Reply::Welcome { may_cache: true })];
+                        link.lease.answered(ticket, granted, self.instant);
+                        link.is_up = true;
+                    }
                     link.open.retain(|open| *open != id);
-                    state.clients[client].answers.insert(id, Answer { results, data });
+                    own.answers.insert(id, Answer { results, data });
                 }
-                ToClient::Gone { .. } | ToClient::MayCache(_) => {}
+                ToClient::MayCache(_) => {
+                    link.lease.recalled();
+                    link.queue.push_back((0, vec![Fop::ReturnLease], Bytes::new()));
+                    link.lease.returned();
+                }
+                ToClient::Gone { gfid } => {
+                    link.queue.push_back((0, vec![Fop::Close { gfid }], Bytes::new()))
+                }
+                ToClient::Definition(_) => {}
             }
         }
-        self.changed.notify_all();
     }
 
-    /// Runs until every client is done. `chaos` is asked between any two steps and may break things.
-    pub fn run(&self, chance: &mut StdRng, chaos: &mut dyn FnMut(&Self, &mut StdRng)) {
+    /// Runs each task as the client with its number until all have ended. `faults` is called after
+    /// every delivery. A task's panic is passed on.
+    pub fn run(&self, tasks: Vec<Task>, rng: &mut StdRng, faults: &dyn Fn(&Self, &mut StdRng)) {
+        tasks.iter().for_each(|(client, _)| self.state.lock().clients[*client].is_running = true);
+        std::thread::scope(|scope| {
+            let threads = tasks.into_iter().map(|(client, task)| {
+                scope.spawn(move || {
+                    self.pause(client);
+                    let outcome = std::panic::catch_unwind(std::panic::AssertUnwindSafe(task));
+                    self.state.lock().clients[client].is_running = false;
+                    self.changed.notify_all();
+                    outcome
+                })
+            });
+            let threads: Vec<_> = threads.collect();
+            let is_deadlocked = !self.schedule(rng, faults);
+            for thread in threads {
+                thread.join().unwrap().unwrap_or_else(|panic| std::panic::resume_unwind(panic));
+            }
+            assert!(!is_deadlocked, "the clients deadlocked");
+        });
+    }
+
+    /// Takes random steps until no client is running. Returns false if there was a deadlock, which
+    /// it breaks by killing all clients.
+    fn schedule(&self, rng: &mut StdRng, faults: &dyn Fn(&Self, &mut StdRng)) -> bool {
+        let mut is_live = true;
         loop {
             let mut state = self.state.lock();
-            let asleep = |c: &Client| c.done || (c.sleeps_for.is_some() && !c.may_go);
-            self.changed.wait_while(&mut state, |s| !s.clients.iter().all(asleep));
-            if state.clients.iter().all(|c| c.done) {
-                return;
-            }
-            let ready = |c: &Client| {
-                !c.done
-                    && c.sleeps_for
-                        .as_ref()
-                        .is_some_and(|ids| ids.iter().all(|id| c.answers.contains_key(id)))
+            let is_asleep =
+                |own: &Client| !own.is_running || (own.waits_for.is_some() && !own.may_run);
+            self.changed.wait_while(&mut state, |state| !state.clients.iter().all(is_asleep));
+            self.distribute_mail(&mut state);
+            let is_answered = |own: &Client| {
+                own.waits_for
+                    .as_ref()
+                    .is_some_and(|ids| ids.iter().all(|id| own.answers.contains_key(id)))
             };
-            let go: Vec<usize> =
-                (0..state.clients.len()).filter(|i| ready(&state.clients[*i])).collect();
-            let mail: Vec<(usize, usize)> = (0..state.clients.len())
-                .flat_map(|c| (0..state.bricks.len()).map(move |k| (c, k)))
-                .filter(|(c, k)| !state.clients[*c].links[*k].queue.is_empty())
-                .collect();
-            if go.is_empty() && mail.is_empty() {
-                panic!("everybody waits for somebody: {:?}", state.stuck());
-            }
-            let pick = chance.random_range(0..go.len() + mail.len());
-            if let Some(client) = go.get(pick) {
-                state.clients[*client].may_go = true;
+            let clients = 0..state.clients.len();
+            let runnable: Vec<usize> =
+                clients.clone().filter(|i| is_answered(&state.clients[*i])).collect();
+            let links = clients
+                .clone()
+                .flat_map(|client| (0..self.dirs.len()).map(move |brick| (client, brick)));
+            let busy: Vec<_> =
+                links.filter(|(c, b)| !state.clients[*c].links[*b].queue.is_empty()).collect();
+            if runnable.is_empty() && busy.is_empty() {
+                if state.clients.iter().all(|own| !own.is_running) {
+                    return is_live;
+                }
+                is_live = false;
                 drop(state);
+                clients.for_each(|client| self.kill_client(client));
+                continue;
+            }
+            let pick = rng.random_range(0..runnable.len() + busy.len());
+            if let Some(client) = runnable.get(pick) {
+                state.clients[*client].may_run = true;
                 self.changed.notify_all();
             } else {
-                let (client, kid) = mail[pick - go.len()];
                 drop(state);
-                self.deliver(client, kid);
-            }
-            // Nobody runs but who was let go; what follows happens while it is asleep again or not at all.
-            if go.get(pick).is_none() {
-                self.hand_out();
-                chaos(self, chance);
-                self.hand_out();
+                let (client, brick) = busy[pick - runnable.len()];
+                self.deliver(client, brick);
+                if rng.random_bool(0.5) {
+                    // A fault may come before or after the answer arrives.
+                    self.distribute_mail(&mut self.state.lock());
+                }
+                faults(self, rng);
             }
         }
     }
 }
 
-impl State {
-    fn stuck(&self) -> Vec<(usize, Vec<(u64, usize)>)> {
-        let links = |c: &Client| c.links.iter().map(|l| (l.epoch, l.open.len())).collect();
-        self.clients.iter().enumerate().map(|(i, c)| (i, links(c))).collect()
+/// A client's number, and what the client does.
+pub type Task<'a> = (usize, Box<dyn FnOnce() + Send + 'a>);
+
+impl SimWire {
+    fn enqueue(&self, state: &mut State, call: Call, payload: &Bytes) -> u64 {
+        state.serial += 1;
+        let (id, own) = (state.serial, &mut state.clients[self.client]);
+        let link = &mut own.links[self.bricks.start + call.kid];
+        if call.fops.iter().any(|fop| matches!(fop, Fop::Xattrop(op) if op.accuses())) {
+            link.lease.abandon();
+        }
+        if link.is_up && (call.epoch == 0 || call.epoch == link.epoch) {
+            link.queue.push_back((id, call.fops, payload.clone()));
+        } else {
+            own.answers.insert(id, Answer::lost());
+        }
+        id
     }
 }
 
 impl Wire for SimWire {
     fn epochs(&self) -> Vec<u64> {
-        self.sim.state.lock().clients[self.client].links.iter().map(|l| l.epoch).collect()
+        let state = self.sim.state.lock();
+        let links = &state.clients[self.client].links[self.bricks.clone()];
+        links.iter().map(|link| if link.is_up { link.epoch } else { 0 }).collect()
     }
 
     fn exchange(&self, calls: Vec<Call>, payload: &Bytes) -> Vec<Answer> {
-        if calls.is_empty() {
-            return vec![];
-        }
-        let ids = self.enqueue(calls, payload);
         let mut state = self.sim.state.lock();
-        state.clients[self.client].sleeps_for = Some(ids.clone());
-        self.sim.changed.notify_all();
-        self.sim.changed.wait_while(&mut state, |s| !s.clients[self.client].may_go);
-        let own = &mut state.clients[self.client];
-        (own.may_go, own.sleeps_for) = (false, None);
-        ids.iter().map(|id| own.answers.remove(id).unwrap_or_else(Answer::lost)).collect()
+        let ids: Vec<u64> =
+            calls.into_iter().map(|call| self.enqueue(&mut state, call, payload)).collect();
+        let mut state = self.sim.sleep(state, self.client, ids.clone());
+        ids.iter().map(|id| state.clients[self.client].answers.remove(id).unwrap()).collect()
     }
 
     fn post(&self, calls: Vec<Call>) {
-        let ids = self.enqueue(calls, &Bytes::new());
         let mut state = self.sim.state.lock();
-        // Nobody waits for these.
-        ids.iter().for_each(|id| drop(state.clients[self.client].answers.remove(id)));
+        for call in calls {
+            self.enqueue(&mut state, call, &Bytes::new());
+        }
     }
 
     fn may_cache(&self) -> bool {
-        false
+        self.lease().is_some()
     }
 
+    fn lease(&self) -> Option<u64> {
+        let state = self.sim.state.lock();
+        let links = &state.clients[self.client].links[self.bricks.clone()];
+        links.iter().map(|link| link.lease.held(self.sim.instant)).sum()
+    }
+
+    /// One tick is a microsecond, so cached directories never expire by age.
     fn now(&self) -> Time {
-        Time { sec: i64::try_from(self.sim.tick()).unwrap(), nsec: 0 }
-    }
-}
-
-impl SimWire {
-    fn enqueue(&self, calls: Vec<Call>, payload: &Bytes) -> Vec<u64> {
-        let mut state = self.sim.state.lock();
-        let mut ids = Vec::new();
-        for call in calls {
-            state.calls += 1;
-            let id = state.calls;
-            let own = &mut state.clients[self.client];
-            let link = &mut own.links[call.kid];
-            if link.epoch > 0 && (call.epoch == 0 || call.epoch == link.epoch) {
-                link.queue.push_back((id, call.fops, payload.clone()));
-            } else {
-                own.answers.insert(id, Answer::lost());
-            }
-            ids.push(id);
-        }
-        ids
+        Time { sec: 1, nsec: u32::try_from(self.sim.tick() * 1000).unwrap() }
     }
 }
