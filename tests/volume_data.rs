@@ -12,13 +12,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use terrarium::volume::client::heal;
+use terrarium::volume::brick::posix::{Store, mark_for_heal};
 use terrarium::volume::client::heal_info::heal_info;
 use terrarium::volume::client::session::{Options, Session};
 use terrarium::volume::client::volfile_server::Source;
+use terrarium::volume::client::{admin, heal, scrub};
 use terrarium::volume::definition::Volume;
 use terrarium::volume::gfid::Gfid;
 use terrarium::volume::rpc::Node;
+use terrarium::volume::rpc::admin::{Metric, Query, Report};
 use terrarium::volume::xattr::Time;
 use terrarium::world::Reporter;
 
@@ -80,7 +82,7 @@ impl World {
     fn until(&self, what: &str, mut holds: impl FnMut() -> bool) {
         let deadline = Instant::now() + Duration::from_secs(60);
         while !holds() {
-            assert!(Instant::now() < deadline, "waited for a minute: {what}");
+            assert!(Instant::now() < deadline, "timed out waiting until {what}");
             std::thread::sleep(Duration::from_millis(20));
         }
     }
@@ -256,4 +258,84 @@ fn a_replica_without_a_gfid_gets_the_gfid_of_the_others() {
     let found = set.ask_name(set.shape.all(), Gfid::ROOT, &name);
     assert!(found.iter().all(|copy| copy.as_ref().is_ok_and(|c| c.gfid == file)), "{found:?}");
     assert!(world.disk(1).join(file.handle()).exists());
+}
+
+/// Replaces a brick with an empty directory, as `replace-brick` does.
+#[test]
+fn an_empty_replacement_is_never_read_and_gets_everything() {
+    let mut world = World::new(3, 3);
+    let dir = world.make(Gfid::ROOT, "d", libc::S_IFDIR | 0o755);
+    let file = world.make(dir, "f", FILE);
+    world.write(file, "data");
+    world.kill(0);
+    std::fs::rename(world.disk(0), world.dir.path().join("old")).unwrap();
+    std::fs::create_dir(world.disk(0)).unwrap();
+    mark_for_heal(&world.disk(0), "gv0-client-0").unwrap();
+    world.start(0);
+    let files = &world.session.files;
+    assert_eq!(files.readdir(Gfid::ROOT, false).unwrap().len(), 1);
+    assert_eq!(files.read(file, 0, 9).unwrap(), "data");
+    heal::inode(&files.graph().sets[0], Gfid::ROOT, None).unwrap();
+    assert_eq!(read(&world.disk(0).join("d/f")), "data");
+    world.until("the lease is granted again", || files.may_cache());
+}
+
+#[test]
+fn a_scrub_finds_a_corrupt_replica_and_a_heal_repairs_it() {
+    let world = World::new(3, 3);
+    let (good, bad) = (world.make(Gfid::ROOT, "good", FILE), world.make(Gfid::ROOT, "bad", FILE));
+    [good, bad].iter().for_each(|gfid| world.write(*gfid, "original"));
+    std::fs::write(world.disk(1).join("bad"), "ORIGINAL").unwrap();
+    let source = Source::File(world.dir.path().join("vol.json"));
+    let outcome = scrub::run(&world.volume, &source, &world.volume.bricks[0].host).unwrap();
+    let corrupt: Vec<_> =
+        outcome.corrupt.iter().map(|c| (c.brick.as_str(), c.path.as_str())).collect();
+    assert_eq!(corrupt, [(world.volume.bricks[1].path.as_str(), "/bad")]);
+    heal::inode(&world.session.files.graph().sets[0], bad, None).unwrap();
+    assert_eq!(read(&world.disk(1).join("bad")), "original");
+}
+
+#[test]
+fn bricks_report_their_profile_and_busiest_files() {
+    let mut world = World::new(2, 2);
+    let (busy, quiet) =
+        (world.make(Gfid::ROOT, "busy", FILE), world.make(Gfid::ROOT, "quiet", FILE));
+    [busy, quiet, busy].iter().for_each(|gfid| world.write(*gfid, "12345"));
+    world.kill(1);
+    let source = Source::File(world.dir.path().join("vol.json"));
+    let ask = |query| admin::query(&world.volume, &source, "laptop", &query).unwrap();
+    let [Ok(Report::Profile(profile)), Err(libc::ENOTCONN)] =
+        &ask(Query::Profile { peek: false })[..]
+    else {
+        panic!("expected a profile from the first brick only");
+    };
+    assert_eq!(profile.cumulative.bytes_written, 15);
+    let Ok(Report::Top(top)) = &ask(Query::Top { metric: Metric::Write, count: 1 })[0] else {
+        panic!("expected a ranking");
+    };
+    assert_eq!((top.files.len(), top.files[0].0, top.files[0].1.as_str()), (1, 2, "/busy"));
+}
+
+#[test]
+fn an_older_brick_is_upgraded_and_a_newer_one_is_refused() {
+    use std::os::unix::fs::PermissionsExt;
+    let dir = tempfile::tempdir().unwrap();
+    let (private, id) = (dir.path().join(".glusterfs"), Gfid([7; 16]));
+    let format = private.join("format");
+    Store::open(dir.path(), id).unwrap();
+    std::fs::remove_file(&format).unwrap();
+    // A record of version 1: the root had one unfinished data change.
+    let mut record = [0; 128];
+    (record[0], record[16], record[20]) = (1, 1, 1);
+    std::fs::write(private.join("under-way"), record).unwrap();
+    std::fs::set_permissions(&private, std::fs::Permissions::from_mode(0o600)).unwrap();
+    assert_eq!(Store::open(dir.path(), id).unwrap().index(true).unwrap(), [Gfid::ROOT]);
+    assert_eq!(private.metadata().unwrap().permissions().mode() & 0o777, 0o700);
+    assert_eq!((read(&format).as_str(), private.join("under-way").exists()), ("3\n", false));
+    for unknown in ["4\n", "nonsense"] {
+        std::fs::write(&format, unknown).unwrap();
+        let error = Store::open(dir.path(), id).unwrap_err().to_string();
+        assert!(error.contains(".glusterfs/format"), "{error}");
+        assert_eq!(read(&format), unknown);
+    }
 }

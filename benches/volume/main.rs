@@ -1,12 +1,19 @@
-//! `cargo bench --bench volume`: the replicated volume beside GlusterFS, replica 3 on one machine, in one run.
+//! `cargo bench --bench volume`: compares a replica 3 volume with GlusterFS on one machine.
 //!
-//! Everything happens in namespaces of the bench's own (mounts, processes, network, host name), so that nothing is left behind however
-//! it ends and no file of an installed GlusterFS is touched. Three peers do the same rows one after the other: a **native**
-//! directory, **glusterfs** if it is installed (one glusterd with three bricks on one host, its state in memory), and **ours** (three bricks, a
-//! self-heal daemon, a mount). All bricks lie on the same disk and are reached over the loopback. Where a row says cold, the
-//! volume was mounted anew; the bricks' own page cache is warm for everybody. Figures are seconds unless the row says otherwise.
+//! The benchmark runs in its own mount, PID, network and UTS namespaces, so it leaves nothing
+//! behind and does not touch an installed GlusterFS's files. Three peers run the same workloads in
+//! turn:
 //!
-//! [`peers`] starts and mounts them, [`rows`] is what is measured, [`table`] prints it.
+//! * **native**: a plain directory.
+//! * **glusterfs**, if it is installed: one glusterd and three bricks, with its state on tmpfs.
+//! * **ours**: three bricks, a self-heal daemon and a mount.
+//!
+//! All bricks are on the same disk and are reached over loopback. "Cold" means that the volume was
+//! remounted; the bricks' page cache is always warm. Figures are in seconds unless the row says
+//! otherwise.
+//!
+//! [`peers`] starts and mounts the peers, [`rows`] has the workloads, and [`table`] prints the
+//! results.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -26,7 +33,7 @@ use clap::Parser;
 use self::peers::Peer;
 use self::table::Measured;
 
-/// Measures the replicated volume (replica 3) beside a plain directory and GlusterFS.
+/// Measures the replicated volume (replica 3) against a plain directory and GlusterFS.
 ///
 /// Examples:
 ///   cargo bench --bench volume -- --quick
@@ -35,7 +42,7 @@ use self::table::Measured;
 #[derive(Parser, Debug)]
 #[command(verbatim_doc_comment)]
 struct Args {
-    /// A tenth of everything
+    /// Use about a tenth of the usual sizes
     #[arg(long)]
     quick: bool,
     /// Only these peers: native, glusterfs, ours
@@ -44,19 +51,19 @@ struct Args {
     /// Only these groups of rows: create, fsync, stat, ls, read, unlink, big, heal
     #[arg(long, value_delimiter = ',')]
     rows: Vec<String>,
-    /// Measure how rates change from 1,000 to 100,000 files and from 1 to 8 clients, instead of the rows
+    /// Instead of the rows, measure speed and memory at 1,000 to 100,000 files and 1 to 8 clients
     #[arg(long)]
     growth: bool,
     /// Print JSON
     #[arg(long)]
     json: bool,
-    /// Do everything so often and take the medians
+    /// Run everything N times and report the medians
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=99))]
     rounds: u32,
-    /// Where to make the bricks; not in memory, not on an overlay
+    /// The directory for the bricks; must not be on tmpfs or an overlay
     #[arg(long, default_value = "/var/tmp")]
     dir: PathBuf,
-    /// Be the first process of the namespaces, or the one that measures
+    /// Internal: run as the namespaces' init process, or as the measuring process
     #[arg(long, hide = true)]
     inside: Option<String>,
 }
@@ -74,7 +81,8 @@ fn main() -> ExitCode {
     })
 }
 
-/// Runs the bench in namespaces of its own: when their first process ends, the kernel ends all others.
+/// Runs the benchmark in its own namespaces. When their init process exits, the kernel kills the
+/// rest.
 fn enclose(parsed: &Args, args: &[OsString]) -> Result<ExitCode, String> {
     use nix::sched::{CloneFlags, unshare};
     let groups = ["create", "fsync", "stat", "ls", "read", "unlink", "big", "heal"];
@@ -90,13 +98,14 @@ fn enclose(parsed: &Args, args: &[OsString]) -> Result<ExitCode, String> {
     fs::create_dir_all(&base).map_err(|e| format!("{}: {e}", base.display()))?;
     spread(&base);
     let status = again(args, &["--inside", "init"], &[("TERRARIUM_BENCH", base.as_os_str())]);
-    let removed = fs::remove_dir_all(&base).map_err(|e| format!("{} is left: {e}", base.display()));
+    let removed =
+        fs::remove_dir_all(&base).map_err(|e| format!("cannot remove {}: {e}", base.display()));
     let code = code(status?);
     removed.map(|()| code)
 }
 
-/// Tells ext4 to put each peer's directory into a part of the disk of its own (chattr +T), away from what others do there. A file
-/// system that does not know how goes without.
+/// Asks ext4 to place each peer's directory in its own block group (`chattr +T`), so that the peers
+/// do not affect each other. Other file systems ignore this.
 fn spread(base: &Path) {
     const FS_TOPDIR_FL: libc::c_int = 0x0002_0000;
     let Ok(dir) = fs::File::open(base) else { return };
@@ -112,7 +121,7 @@ fn spread(base: &Path) {
 
 fn known(words: &[String], all: &[&str], what: &str) -> Result<(), String> {
     match words.iter().find(|w| !all.contains(&w.as_str())) {
-        Some(word) => Err(format!("there is no {what} `{word}`; there are {}", all.join(", "))),
+        Some(word) => Err(format!("unknown {what} `{word}`; choose from {}", all.join(", "))),
         None => Ok(()),
     }
 }
@@ -125,7 +134,7 @@ fn again(
     let kept: Vec<&OsString> = args.iter().take_while(|a| *a != "--inside").collect();
     let mut command = Command::new("/proc/self/exe");
     command.args(kept).args(more).envs(env.iter().copied());
-    command.status().map_err(|e| format!("cannot run itself: {e}"))
+    command.status().map_err(|e| format!("cannot re-execute the benchmark: {e}"))
 }
 
 fn code(status: ExitStatus) -> ExitCode {
@@ -133,17 +142,17 @@ fn code(status: ExitStatus) -> ExitCode {
     ExitCode::from(u8::try_from(code).unwrap_or(1))
 }
 
-/// The first process in the namespaces: makes them its own, and buries whoever dies there.
+/// Acts as the namespaces' init process: sets them up and reaps children.
 fn first(args: &[OsString]) -> Result<ExitCode, String> {
     use nix::sys::wait::{WaitStatus, waitpid};
     let base =
-        PathBuf::from(std::env::var_os("TERRARIUM_BENCH").ok_or("is only for the bench itself")?);
+        PathBuf::from(std::env::var_os("TERRARIUM_BENCH").ok_or("--inside is for internal use")?);
     let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL);
     peers::own_world(&base)?;
     let kept: Vec<&OsString> = args.iter().take_while(|a| *a != "--inside").collect();
     let mut command = Command::new("/proc/self/exe");
     let child = command.args(kept).arg("--inside").arg(&base).spawn();
-    let child = child.map_err(|e| format!("cannot run itself: {e}"))?;
+    let child = child.map_err(|e| format!("cannot re-execute the benchmark: {e}"))?;
     loop {
         match waitpid(None, None) {
             Ok(WaitStatus::Exited(pid, code)) if pid.as_raw() == child.id() as i32 => {
@@ -160,7 +169,7 @@ fn first(args: &[OsString]) -> Result<ExitCode, String> {
 
 fn measure_all(args: &Args, base: &Path) -> Result<(), String> {
     let mut measured = Measured::default();
-    // Other names each time: ext4 chooses a directory's part of the disk by its name.
+    // Vary the names between runs, because ext4 chooses a directory's block group by its name.
     let tag = base.to_string_lossy().rsplit('-').next().unwrap_or_default().to_owned();
     for round in 0..args.rounds {
         for name in ["native", "glusterfs", "ours"] {
@@ -171,13 +180,13 @@ fn measure_all(args: &Args, base: &Path) -> Result<(), String> {
             let mut peer = match peers::start(name, &place) {
                 Ok(peer) => peer,
                 Err(why) => {
-                    eprintln!("{name}: left out: {why}");
+                    eprintln!("{name}: skipped: {why}");
                     continue;
                 }
             };
             eprintln!("measuring {name} …");
             if let Err(why) = rows_of(args, &mut *peer, &place, &mut measured) {
-                eprintln!("{name}: gave up: {why}");
+                eprintln!("{name}: failed: {why}");
             }
             peer.stop();
             shed(&place);
@@ -205,8 +214,8 @@ fn rows_of(
     rows::measure(peer, place, args.quick, &wanted, &mut note)
 }
 
-/// Gives back the room of large files. The small ones stay until the end: where a file system has just removed thousands of
-/// files it is slow to make new ones, and the next peer would pay for it.
+/// Frees the space of large files. Small files stay until the end, because a file system that has
+/// just deleted thousands of files creates new ones slowly, which would penalise the next peer.
 fn shed(place: &Path) {
     for entry in fs::read_dir(place).into_iter().flatten().flatten() {
         match entry.metadata() {

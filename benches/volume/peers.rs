@@ -1,4 +1,4 @@
-//! The three that are measured: how each is started, mounted, robbed of a brick and given it back.
+//! Starts and mounts the three peers, and kills and restarts their bricks.
 
 use std::fs;
 use std::net::TcpListener;
@@ -12,33 +12,32 @@ use terrarium::volume::definition::{Brick, Status, Volume};
 
 use super::common::TERRARIUM;
 
-/// The address of the one host that GlusterFS sees.
+/// The address of the single GlusterFS host.
 const ADDRESS: &str = "10.79.0.1";
-/// How long anything may take to be ready.
+/// The time allowed for anything to become ready.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Something with a file system of three copies.
+/// A file system under test.
 pub trait Peer {
-    /// Mounts it once more.
+    /// Adds a mount.
     fn mount(&mut self, at: &Path) -> Result<(), String>;
-    /// Kills the third brick. `false`: it has none.
+    /// Kills the third brick. Returns false if there are no bricks.
     fn kill_brick(&mut self) -> bool;
-    /// Starts it again.
+    /// Restarts the third brick.
     fn start_brick(&mut self) -> Result<(), String>;
     /// The bricks' directories.
     fn bricks(&self) -> Vec<PathBuf>;
-    /// Ends everything.
+    /// Stops all processes.
     fn stop(&mut self);
 }
 
-/// Unmounts.
 pub fn unmount(at: &Path) {
     // A plain directory is not mounted.
     let _ = nix::mount::umount2(at, nix::mount::MntFlags::MNT_DETACH);
 }
 
-/// Private mounts, a /proc of these processes, a loopback with [`ADDRESS`], a host name, and a place in memory for what an
-/// installed GlusterFS keeps outside its bricks.
+/// Sets up private mounts, /proc, loopback with [`ADDRESS`], a host name, and tmpfs for the state
+/// that an installed GlusterFS keeps outside its bricks.
 pub fn own_world(base: &Path) -> Result<(), String> {
     let failed = |doing: &'static str| move |e: nix::errno::Errno| format!("{doing}: {e}");
     let private = MsFlags::MS_REC | MsFlags::MS_PRIVATE;
@@ -84,7 +83,7 @@ fn until(what: &str, mut holds: impl FnMut() -> bool) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether a file system of this type is mounted there.
+/// Returns true if a volume is mounted there.
 fn is_mounted(at: &Path) -> bool {
     let table = fs::read_to_string("/proc/self/mounts").unwrap_or_default();
     table.lines().any(|line| line.split(' ').nth(1) == at.to_str())
@@ -186,13 +185,13 @@ impl Peer for Real {
     fn stop(&mut self) {
         let _ = gluster(&["volume", "stop", "gv0"]);
         let _ = gluster(&["volume", "delete", "gv0"]);
-        // Only these namespaces' processes can be seen here.
+        // The PID namespace hides all processes other than the benchmark's own.
         let _ = run("pkill", &["-9", "-x", "glusterd|glusterfs|glusterfsd"]);
         let _ = until("glusterd to end", || run("pgrep", &["-x", "glusterd"]).is_err());
     }
 }
 
-/// Ours, by hand: no manager takes part in what is measured.
+/// Terrarium's volume, started without glusterd, which is not on the data path.
 struct Ours {
     volume: Volume,
     file: PathBuf,

@@ -1,4 +1,4 @@
-//! What is measured.
+//! The workloads.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
@@ -10,7 +10,7 @@ use super::peers::{Peer, unmount};
 /// How long a heal may take.
 const HEALS: Duration = Duration::from_secs(600);
 
-/// How much of everything.
+/// The sizes of the workloads.
 struct Scale {
     files: usize,
     synced: usize,
@@ -24,17 +24,17 @@ const FULL: Scale =
 const QUICK: Scale =
     Scale { files: 100, synced: 20, big: 16 << 20, heal_files: 200, heal_big: 32 << 20 };
 
-/// Takes a row's name and its figure.
+/// Records a row's name and its figure.
 pub type Note<'a> = &'a mut dyn FnMut(&str, f64);
 
-/// A peer with one mount that can be made anew.
+/// A peer with one mount.
 struct Bench<'a> {
     peer: &'a mut dyn Peer,
     at: PathBuf,
 }
 
 impl Bench<'_> {
-    /// Mounts it anew: the client knows nothing.
+    /// Remounts the volume, which empties the client's caches.
     fn cold(&mut self) -> Result<(), String> {
         unmount(&self.at);
         self.peer.mount(&self.at)
@@ -104,7 +104,7 @@ fn read_big(path: &Path, size: usize) -> io::Result<()> {
     }
 }
 
-/// The rows of the table, in an order in which each finds what it needs.
+/// Runs the workloads. Each one uses the files that the earlier ones created.
 pub fn measure(
     peer: &mut dyn Peer,
     place: &Path,
@@ -170,7 +170,7 @@ fn big(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), Strin
     Ok(())
 }
 
-/// From the start of the third brick until nobody accuses it any more, and it has everything.
+/// Times a heal, from restarting the third brick until no replica blames it, and checks its files.
 fn heal(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), String> {
     if !bench.peer.kill_brick() {
         return Ok(());
@@ -181,13 +181,17 @@ fn heal(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), Stri
     let bricks = bench.peer.bricks();
     let waiting = || bricks.iter().map(|b| pending(b)).sum::<usize>();
     if waiting() == 0 {
-        return Err("nothing waits to be healed".into());
+        return Err("nothing needs healing".into());
     }
     let start = Instant::now();
     bench.peer.start_brick()?;
     while waiting() > 0 {
         if start.elapsed() > HEALS {
-            return Err(format!("{} wait to be healed after {} s", waiting(), HEALS.as_secs()));
+            return Err(format!(
+                "{} files still need healing after {} s",
+                waiting(),
+                HEALS.as_secs()
+            ));
         }
         std::thread::sleep(Duration::from_millis(50));
     }
@@ -200,14 +204,14 @@ fn heal(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), Stri
     Ok(())
 }
 
-/// How many inodes of a brick blame another one: entries of its index but for the base file.
+/// Returns the number of inodes on a brick that blame a replica.
 fn pending(brick: &Path) -> usize {
     let index = fs::read_dir(brick.join(".glusterfs/indices/xattrop"));
     let names = index.into_iter().flatten().flatten().map(|e| e.file_name());
     names.filter(|n| !n.to_string_lossy().starts_with("xattrop-")).count()
 }
 
-/// Rates (a second) as the number of files grows, and as the number of clients does.
+/// Measures operations per second and memory per file for growing numbers of files and clients.
 pub fn growth(
     peer: &mut dyn Peer,
     place: &Path,
@@ -223,6 +227,7 @@ pub fn growth(
         note(&format!("{n} files: created/s"), rate(timed(|| create(&dir, *n, false))?));
         bench.cold()?;
         note(&format!("{n} files: stat/s, cold"), rate(timed(|| stat(&dir, *n))?));
+        note(&format!("{n} files: KiB of memory per file"), memory_in_kib() / *n as f64);
         bench.cold()?;
         note(&format!("{n} files: listed/s, cold"), rate(timed(|| list(&dir))?));
         note(&format!("{n} files: unlinked/s"), rate(timed(|| unlink(&dir, *n))?));
@@ -235,7 +240,20 @@ pub fn growth(
     Ok(())
 }
 
-/// So many mounts at once, each with a directory of its own.
+/// Returns the anonymous memory of the peer's processes, which are all the processes in the PID
+/// namespace except the benchmark's own two.
+fn memory_in_kib() -> f64 {
+    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+    let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
+    let of = |pid: u32| {
+        let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+        let line = status.lines().find_map(|line| line.strip_prefix("RssAnon:"))?;
+        line.split_whitespace().next()?.parse::<f64>().ok()
+    };
+    pids.filter(|pid| *pid != 1 && *pid != std::process::id()).filter_map(of).sum()
+}
+
+/// Measures `clients` mounts that work at the same time, each in its own directory.
 fn many(
     peer: &mut dyn Peer,
     place: &Path,

@@ -1,9 +1,9 @@
-//! Figures of several peers, side by side.
+//! Collects and prints the peers' figures.
 
-/// What each peer took, round by round.
+/// Each peer's figures, one per round.
 type Figures = Vec<(String, Vec<f64>)>;
 
-/// Rows in the order in which they were first noted; each peer's figures.
+/// The rows, in the order in which they were first recorded.
 #[derive(Debug, Default)]
 pub struct Measured {
     peers: Vec<String>,
@@ -11,7 +11,7 @@ pub struct Measured {
 }
 
 impl Measured {
-    /// A figure of one round.
+    /// Records one round's figure.
     pub fn note(&mut self, peer: &str, row: &str, figure: f64) {
         eprintln!("  {peer}: {row}: {figure:.4}");
         if !self.peers.iter().any(|p| p == peer) {
@@ -28,26 +28,26 @@ impl Measured {
         }
     }
 
-    /// A peer's median of a row.
+    /// Returns a peer's median for a row.
     fn median(&self, row: usize, peer: &str) -> Option<f64> {
         let mut all = self.rows[row].1.iter().find(|(p, _)| p == peer)?.1.clone();
         all.sort_by(f64::total_cmp);
         Some(all[all.len() / 2])
     }
 
-    /// How many times as fast as GlusterFS ours is; rates count the other way round.
+    /// Returns our speed-up over GlusterFS. For rates, higher figures are better.
     fn gain(&self, row: usize) -> Option<f64> {
         let (theirs, ours) = (self.median(row, "glusterfs")?, self.median(row, "ours")?);
         Some(if self.rows[row].0.contains("/s") { ours / theirs } else { theirs / ours })
     }
 
-    /// A table; its last column is how many times as fast as GlusterFS ours is.
+    /// Prints a table whose last column is our speed-up over GlusterFS.
     pub fn print(&self) {
-        print!("{:<34}", "seconds, or a second where it says so");
+        print!("{:<39}", "seconds, unless the row says otherwise");
         self.peers.iter().for_each(|p| print!("{p:>12}"));
         println!("{:>14}", "ours/gluster");
         for (row, (name, _)) in self.rows.iter().enumerate() {
-            print!("{name:<37}");
+            print!("{name:<39}");
             for peer in &self.peers {
                 let cell = self.median(row, peer).map_or("–".into(), figure);
                 print!("{cell:>12}");

@@ -1,4 +1,4 @@
-//! A volume of bricks on this machine, for the tests that start them as processes.
+//! Defines volumes for tests that start bricks as processes.
 
 use std::net::Ipv4Addr;
 use std::path::Path;
@@ -6,7 +6,8 @@ use std::sync::atomic::{AtomicU16, Ordering::Relaxed};
 
 use terrarium::volume::definition::{Brick, Status, Volume};
 
-/// Its bricks `b0`, `b1` … lie in `dir` and listen at a loopback address that is this process's own, so that a port is never taken.
+/// Returns a volume whose bricks are `b0`, `b1`, … in `dir`. They listen on a loopback address that
+/// is derived from the process id, so their ports are always free.
 pub fn volume(dir: &Path, replica: usize, count: usize, options: &[(&str, &str)]) -> Volume {
     static PORT: AtomicU16 = AtomicU16::new(10_000);
     let host = Ipv4Addr::from(127 << 24 | std::process::id()).to_string();

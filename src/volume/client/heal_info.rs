@@ -205,10 +205,14 @@ fn choice(volume: &Volume, set: &Set, how: &Resolution) -> Result<Choice, String
     })
 }
 
-/// Returns the replica set and gfid of the file at `path`. Any replica may resolve a name, because
-/// no replica is trusted in a split-brain.
+/// Returns the replica set and gfid of the file at `path`, which may also be `<gfid:UUID>`. Any
+/// replica may resolve a name, because no replica is trusted in a split-brain.
 fn walk(session: &Session, path: &str) -> Result<(Arc<Set>, Gfid), i32> {
     let graph = session.files.graph();
+    if let Some(gfid) = path.trim_matches(['<', '>']).strip_prefix("gfid:") {
+        let gfid = Gfid::parse(gfid).ok_or(libc::EINVAL)?;
+        return Ok((session.files.set_of(gfid)?, gfid));
+    }
     let mut at = (graph.sets.first().cloned().ok_or(libc::ENOTCONN)?, Gfid::ROOT);
     for name in path.split('/').filter(|n| !n.is_empty()) {
         let fop = Fop::Lookup {

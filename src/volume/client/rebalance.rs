@@ -225,8 +225,8 @@ impl Walk<'_> {
         self.mode != DefragMode::RemoveBrick || self.graph.volume.is_decommissioned(set)
     }
 
-    /// Fails with EAGAIN if a file remains on a set that is being removed. A walk misses a file that
-    /// is renamed into a directory it has already visited, so this lists the bricks by gfid.
+    /// Fails with EAGAIN if a file remains on a set that is being removed. A walk misses a file
+    /// that is renamed into a directory it has already visited, so this lists the bricks by gfid.
     fn check_emptied(&self) -> Result<(), i32> {
         for place in (0..self.graph.sets.len()).filter(|set| self.own[*set] && self.is_source(*set))
         {

@@ -137,7 +137,8 @@ fn rounds(session: &Session, machine: &str, waiting: &Receiver<Order>) {
             continue;
         }
         let Round { healed, left, busy } = round(session, machine, orders.contains(&Order::Full));
-        // A new definition may have arrived during the crawl, with a brick that is already connected.
+        // A new definition may have arrived during the crawl, with a brick that is already
+        // connected.
         again = healed + busy > 0 || session.files.graph().volume.version != volume.version;
         if healed + left > 0 {
             let volume = volume.name.clone();

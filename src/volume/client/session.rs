@@ -12,14 +12,17 @@ use std::time::Duration;
 use super::afr::{Set, Tuning};
 use super::connection::{Connection, Net, Owner, REROUTE, Target, Word};
 use super::dht::{Files, Graph};
+use super::heal::Healed;
 use super::trace::Teller;
 use super::volfile_server::{self, Source};
+use crate::volume::VolumeEvent;
 use crate::volume::definition::{Brick, Volume};
 use crate::volume::gfid::Gfid;
 use crate::volume::hosts;
 use crate::volume::options::Settings;
 use crate::volume::replicate::Shape;
 use crate::volume::rpc::{Fop, Hello};
+use crate::volume::xattr::Kind;
 use crate::world::{Reporter, What};
 
 /// The time allowed for connecting to new bricks before a new definition takes effect.
@@ -262,11 +265,7 @@ impl Session {
     fn report_link(&self, brick: usize, up: bool) {
         let volume = &self.files.graph().volume;
         let Some(b) = volume.bricks.get(brick) else { return };
-        let event = crate::volume::VolumeEvent::Connection {
-            volume: volume.name.clone(),
-            brick: b.name(),
-            up,
-        };
+        let event = VolumeEvent::Connection { volume: volume.name.clone(), brick: b.name(), up };
         self.reporter.report(None, What::Volume(event));
     }
 }
@@ -368,4 +367,33 @@ fn ping(session: &Weak<Session>) {
 /// Returns a path of an inode from any brick that knows one.
 pub(super) fn path_of(set: &Set, gfid: Gfid) -> Option<String> {
     set.path_of(gfid).map(|path| String::from_utf8_lossy(&path).into_owned())
+}
+
+impl Healed {
+    /// Reports what was healed, and any split-brain, if the world is being watched.
+    pub fn tell(&self, session: &Session, set: &Set, gfid: Gfid) {
+        if (self.done.is_empty() && self.split.is_empty()) || !session.reporter.is_watched() {
+            return;
+        }
+        let graph = session.files.graph();
+        let path = path_of(set, gfid).unwrap_or_else(|| format!("<gfid:{gfid}>"));
+        let names = (0..)
+            .zip(&graph.volume.bricks)
+            .map(|(n, brick)| (graph.volume.client_name(n), brick.name()));
+        let names: HashMap<String, String> = names.collect();
+        let brick = |kid: usize| names.get(&set.shape.slots[kid]).cloned().unwrap_or_default();
+        for (kind, from, to) in &self.done {
+            let (volume, path, kind) = (graph.volume.name.clone(), path.clone(), *kind);
+            let (from, to) = (brick(*from), to.iter().map(brick).collect());
+            let bytes = if kind == Kind::Data { self.bytes } else { 0 };
+            let healed = VolumeEvent::Healed { volume, path, kind, from, to, bytes };
+            session.reporter.report(None, What::Volume(healed));
+        }
+        for kind in &self.split {
+            let (volume, path) = (graph.volume.name.clone(), path.clone());
+            session
+                .reporter
+                .report(None, What::Volume(VolumeEvent::SplitBrain { volume, path, kind: *kind }));
+        }
+    }
 }

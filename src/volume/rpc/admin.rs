@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Room;
+use super::DiskUsage;
 use crate::volume::xattr::Time;
 
 /// An administrative request.
@@ -62,7 +62,7 @@ pub enum Report {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
     /// Disk usage. On a simulated disk, these are the figures of that disk.
-    pub space: Room,
+    pub space: DiskUsage,
     /// The connected clients, except the one that is asking.
     pub clients: Vec<ClientStatus>,
     /// Each open file's path and number of descriptors.

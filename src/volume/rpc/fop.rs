@@ -166,7 +166,8 @@ pub enum Fop {
     /// Removes a name if it refers to `gfid`, whose data is on another subvolume. It is idempotent,
     /// and is not reported to other mounts as a deletion. Returns `Reply::Done`.
     Discard { parent: Gfid, name: Blob, gfid: Gfid },
-    /// Lists the gfids that start with the byte `prefix`, except directories. Returns `Reply::Gfids`.
+    /// Lists the gfids that start with the byte `prefix`, except directories. Returns
+    /// `Reply::Gfids`.
     Inventory { prefix: u8 },
     /// Returns `Reply::Report`.
     Admin(Query),

@@ -95,7 +95,7 @@ pub enum Reply {
     Gfids(Vec<Gfid>),
     /// The xxHash64 and the length of each block.
     Checksums(Vec<(u64, u32)>),
-    Room(Room),
+    Room(DiskUsage),
     /// The data of each requested file, or `None` if it is unreadable or too large.
     Files(Vec<Option<Blob>>),
     /// The lock that conflicts with the tested one, if any.
@@ -206,7 +206,7 @@ pub struct Entry {
 
 /// Disk usage, as in statvfs(3).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Room {
+pub struct DiskUsage {
     /// The block size in bytes.
     pub block: u64,
     pub blocks: u64,
@@ -218,6 +218,9 @@ pub struct Room {
     /// Identifies the file system. Bricks that share one have the same value.
     pub fsid: u64,
 }
+
+/// The earlier name of [`DiskUsage`].
+pub type Room = DiskUsage;
 
 /// Adds to the pending counters of one inode.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

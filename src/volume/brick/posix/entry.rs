@@ -74,7 +74,8 @@ impl Store {
         let create = |handle: &DiskPath| handle.open(flags, node.mode);
         let linkto = node.xattrs.iter().find(|(key, _)| key == xattr::LINKTO.as_bytes());
         let opened = match if is_kept { Err(Errno::EEXIST) } else { create(&handle) } {
-            // A handle without names was left by a crash or a heal, and must not become a link-to file.
+            // A handle without names was left by a crash or a heal, and must not become a link-to
+            // file.
             Err(Errno::EEXIST)
                 if linkto.is_some() && handle.stat().is_ok_and(|s| s.st_nlink == 1) =>
             {

@@ -39,7 +39,7 @@ use crate::i18n::Message;
 use crate::sys;
 use crate::volume::gfid::Gfid;
 use crate::volume::options::Settings;
-use crate::volume::rpc::Room;
+use crate::volume::rpc::DiskUsage;
 use crate::volume::xattr;
 
 /// The directory that holds a brick's own files.
@@ -189,12 +189,13 @@ impl Store {
 
     /// Returns true if the open directory is still the one at the brick's path.
     pub fn is_there(&self) -> bool {
-        matches!((stat(&self.root), fstat(&self.root_fd)), (Ok(a), Ok(b)) if (a.st_dev, a.st_ino) == (b.st_dev, b.st_ino))
+        let identity = |stat: nix::sys::stat::FileStat| (stat.st_dev, stat.st_ino);
+        stat(&self.root).is_ok_and(|path| fstat(&self.root_fd).map(identity) == Ok(identity(path)))
     }
 
-    pub(super) fn statfs(&self) -> Result<Room> {
+    pub(super) fn statfs(&self) -> Result<DiskUsage> {
         let s = fstatvfs(&self.root_fd)?;
-        let host = Room {
+        let host = DiskUsage {
             block: s.fragment_size(),
             blocks: s.blocks(),
             free: s.blocks_free(),

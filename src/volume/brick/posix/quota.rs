@@ -9,7 +9,7 @@ use nix::errno::Errno;
 use parking_lot::Mutex;
 
 use crate::sys::{self, Of};
-use crate::volume::rpc::Room;
+use crate::volume::rpc::DiskUsage;
 
 /// The attribute on a simulated disk's root directory that holds its size in bytes, in decimal.
 const DISK_SIZE: &str = "user.terrarium.disk-size";
@@ -83,7 +83,7 @@ impl Quota {
     }
 
     /// Converts the figures of the host's file system into those of the simulated disk.
-    pub fn limit(&self, host: Room) -> Room {
+    pub fn limit(&self, host: DiskUsage) -> DiskUsage {
         let mut usage = self.usage.lock();
         if Instant::now() >= usage.due {
             *usage = Usage::measure(&self.disk);
@@ -93,6 +93,6 @@ impl Quota {
         // All simulated disks share the host's device number, so add the directory's inode number.
         let inode = self.disk.root.metadata().map_or(0, |metadata| metadata.ino());
         let fsid = host.fsid ^ inode.rotate_left(32);
-        Room { blocks: self.disk.size / block, free, available: free, fsid, ..host }
+        DiskUsage { blocks: self.disk.size / block, free, available: free, fsid, ..host }
     }
 }

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::Set;
 use crate::volume::gfid::Gfid;
 use crate::volume::replicate::{Blames, Kids};
-use crate::volume::rpc::{Fop, Inode, Reply, Room};
+use crate::volume::rpc::{DiskUsage, Fop, Inode, Reply};
 use crate::volume::xattr::Kind;
 
 /// Each brick's answer about one inode or name.
@@ -91,7 +91,8 @@ impl Set {
         ask(known.unwrap_or_else(Gfid::random))
     }
 
-    /// Sends these bricks a fop that returns an inode. The result has one item per brick of the set.
+    /// Sends these bricks a fop that returns an inode. The result has one item per brick of the
+    /// set.
     pub fn ask_inode(&self, kids: Kids, fop: &Fop) -> Vec<Result<Inode, i32>> {
         let mut copies = vec![Err(libc::ENOTCONN); self.shape.count()];
         for (kid, answer) in self.wire.ask(kids, std::slice::from_ref(fop)) {
@@ -272,26 +273,31 @@ impl Set {
 
     /// Returns the set's disk usage: the size of its smallest data brick, and the free space of its
     /// fullest.
-    pub fn room(&self) -> Result<Room, i32> {
+    pub fn disk_usage(&self) -> Result<DiskUsage, i32> {
         let answers = self.wire.ask(self.ready()? - self.shape.arbiters, &[Fop::Statfs]);
-        let rooms = answers.iter().filter_map(|(_, answer)| match answer.last() {
-            Ok(Reply::Room(room)) => Some(*room),
+        let usages = answers.iter().filter_map(|(_, answer)| match answer.last() {
+            Ok(Reply::Room(usage)) => Some(*usage),
             _ => None,
         });
         let smallest =
-            rooms.clone().min_by_key(|room| room.blocks * room.block).ok_or(libc::ENOTCONN)?;
-        let least = |of: fn(&Room) -> u64| {
-            rooms
+            usages.clone().min_by_key(|usage| usage.blocks * usage.block).ok_or(libc::ENOTCONN)?;
+        let least = |of: fn(&DiskUsage) -> u64| {
+            usages
                 .clone()
-                .map(|room| of(&room) * room.block / smallest.block.max(1))
+                .map(|usage| of(&usage) * usage.block / smallest.block.max(1))
                 .min()
                 .unwrap_or(0)
         };
-        Ok(Room {
-            free: least(|room| room.free),
-            available: least(|room| room.available),
+        Ok(DiskUsage {
+            free: least(|usage| usage.free),
+            available: least(|usage| usage.available),
             ..smallest
         })
+    }
+
+    /// The earlier name of [`Self::disk_usage`].
+    pub fn room(&self) -> Result<DiskUsage, i32> {
+        self.disk_usage()
     }
 }
 

@@ -136,7 +136,7 @@ impl Files {
         })
     }
 
-    /// Like `claim`, but goes on without the lock if the hashed set is down.
+    /// Like `claim`, but continues without the lock if the hashed set is down.
     fn claim_existing<'a>(&self, graph: &'a Graph, (dir, name): Name) -> Result<Claim<'a>, i32> {
         match self.claim(graph, (dir, name)) {
             Err(libc::ENOTCONN) => {

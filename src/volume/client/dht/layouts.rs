@@ -82,8 +82,8 @@ impl Files {
         if self.is_current(graph) { held } else { Err(libc::ESTALE) }
     }
 
-    /// Locks a name on its hashed set, so that two clients cannot create it on different sets. Fails
-    /// with ESTALE if the layout has changed. A sole client needs no lock.
+    /// Locks a name on its hashed set, so that two clients cannot create it on different sets.
+    /// Fails with ESTALE if the layout has changed. A sole client needs no lock.
     pub(super) fn lock_name<'a>(
         &self,
         graph: &'a Graph,
@@ -102,7 +102,7 @@ impl Files {
     }
 
     /// Creates a directory on the sets that lack it, and makes its layout whole. With `reassign`,
-    /// it also divides the hashes anew among the sets that are not being removed.
+    /// it also divides the hashes again among the sets that are not being removed.
     pub(in crate::volume::client) fn repair(
         &self,
         graph: &Graph,

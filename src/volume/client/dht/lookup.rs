@@ -123,7 +123,7 @@ impl Files {
         let (mut seen, mut unsure) = (HashSet::new(), BTreeSet::new());
         let (count, sweeps) = (graph.sets.len(), graph.sweeps());
         for (turn, set) in graph.sets.iter().cycle().take(count * sweeps).enumerate() {
-            // Without attributes, a link-to file cannot be told from a file.
+            // Without attributes, a link-to file looks like any other file.
             let listed = set.readdir(dir, turn < count && (plus || count > 1));
             outcome = outcome.or(listed.as_ref().map(drop).map_err(|errno| *errno));
             for entry in listed.unwrap_or_default() {

@@ -10,7 +10,8 @@
 //!
 //! If the worker dies, the next client that meets a marker takes the same locks and finishes the
 //! migration if step 3 happened, or undoes it otherwise. Steps 1 and 2 must reach every replica, so
-//! that a replica which misses step 4 is left with a marked copy and is never mistaken for the file.
+//! that a replica which misses step 4 is left with a marked copy and is never mistaken for the
+//! file.
 
 use std::collections::BTreeSet;
 

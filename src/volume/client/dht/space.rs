@@ -2,14 +2,14 @@
 
 use super::{Files, Graph};
 use crate::volume::options::Settings;
-use crate::volume::rpc::Room;
+use crate::volume::rpc::DiskUsage;
 
 /// Each set's disk usage at one time. It is reused within the same second.
 #[derive(Clone)]
 pub(super) struct Survey {
     second: i64,
     /// `None` for a set without quorum.
-    rooms: Vec<Option<Room>>,
+    usages: Vec<Option<DiskUsage>>,
     /// Whether each set meets `cluster.min-free-disk` and `cluster.min-free-inodes`.
     has_space: Vec<bool>,
     is_weighted: bool,
@@ -17,21 +17,27 @@ pub(super) struct Survey {
 
 impl Files {
     /// Returns the volume's disk usage. A file system that several sets share counts once.
-    pub fn room(&self) -> Result<Room, i32> {
-        let rooms: Vec<_> = self.graph().sets.iter().filter_map(|set| set.room().ok()).collect();
-        let mut total = *rooms.first().ok_or(libc::ENOTCONN)?;
-        for (n, room) in rooms.iter().enumerate().skip(1) {
-            if rooms[..n].iter().any(|earlier| earlier.fsid == room.fsid) {
+    pub fn disk_usage(&self) -> Result<DiskUsage, i32> {
+        let usages: Vec<_> =
+            self.graph().sets.iter().filter_map(|set| set.disk_usage().ok()).collect();
+        let mut total = *usages.first().ok_or(libc::ENOTCONN)?;
+        for (n, usage) in usages.iter().enumerate().skip(1) {
+            if usages[..n].iter().any(|earlier| earlier.fsid == usage.fsid) {
                 continue;
             }
-            let scale = |blocks: u64| blocks * room.block / total.block.max(1);
-            total.blocks += scale(room.blocks);
-            total.free += scale(room.free);
-            total.available += scale(room.available);
-            total.files += room.files;
-            total.files_free += room.files_free;
+            let scale = |blocks: u64| blocks * usage.block / total.block.max(1);
+            total.blocks += scale(usage.blocks);
+            total.free += scale(usage.free);
+            total.available += scale(usage.available);
+            total.files += usage.files;
+            total.files_free += usage.files_free;
         }
         Ok(total)
+    }
+
+    /// The earlier name of [`Self::disk_usage`].
+    pub fn room(&self) -> Result<DiskUsage, i32> {
+        self.disk_usage()
     }
 
     fn survey(&self, graph: &Graph) -> Survey {
@@ -40,31 +46,31 @@ impl Files {
             return survey.clone();
         }
         let settings = Settings::of(&graph.volume);
-        let rooms: Vec<_> = graph.sets.iter().map(|set| set.room().ok()).collect();
-        let is_enough = |room: Room| {
+        let usages: Vec<_> = graph.sets.iter().map(|set| set.disk_usage().ok()).collect();
+        let is_enough = |usage: DiskUsage| {
             // Some file systems have no inode limit and report 0.
             let has_inodes =
-                room.files == 0 || settings.min_free_inodes.is_met(room.files_free, room.files);
+                usage.files == 0 || settings.min_free_inodes.is_met(usage.files_free, usage.files);
             has_inodes
                 && settings
                     .min_free_disk
-                    .is_met(room.available * room.block, room.blocks * room.block)
+                    .is_met(usage.available * usage.block, usage.blocks * usage.block)
         };
-        let has_space = rooms.iter().map(|room| room.is_some_and(is_enough)).collect();
-        let survey = Survey { second, rooms, has_space, is_weighted: settings.weighted_rebalance };
+        let has_space = usages.iter().map(|usage| usage.is_some_and(is_enough)).collect();
+        let survey = Survey { second, usages, has_space, is_weighted: settings.weighted_rebalance };
         self.known(graph).space = Some(survey.clone());
         survey
     }
 
-    /// Returns the set for a new file whose name hashes to `hashed`. That is `hashed` itself, unless
-    /// it is being removed or is nearly full; then it is the set with the most free space.
+    /// Returns the set for a new file whose name hashes to `hashed`. That is `hashed` itself,
+    /// unless it is being removed or is nearly full; then it is the set with the most free space.
     pub(super) fn placement(&self, graph: &Graph, hashed: usize) -> Result<usize, i32> {
         if graph.sets.len() == 1 {
             return Ok(0);
         }
         let survey = self.survey(graph);
         let stays = |set: &usize| !graph.volume.is_decommissioned(*set);
-        let free = |set: &usize| survey.rooms[*set].map(|room| room.available * room.block);
+        let free = |set: &usize| survey.usages[*set].map(|usage| usage.available * usage.block);
         let emptiest = (0..graph.sets.len()).filter(stays).max_by_key(free);
         if !stays(&hashed) {
             return emptiest.ok_or(libc::ENOSPC);
@@ -83,19 +89,20 @@ impl Files {
         to: usize,
     ) -> bool {
         let survey = self.survey(graph);
-        survey.has_space[from] && survey.rooms[to].is_some() && !survey.has_space[to]
+        survey.has_space[from] && survey.usages[to].is_some() && !survey.has_space[to]
     }
 
     /// Returns each set's share of a layout: its size in MiB, divided among the sets on the same
     /// file system. The shares are equal without `cluster.weighted-rebalance`.
     pub(super) fn weights(&self, graph: &Graph) -> Vec<u64> {
         let survey = self.survey(graph);
-        let weight = |room: &Option<Room>| {
-            let room = room.filter(|_| survey.is_weighted)?;
-            let sharing = survey.rooms.iter().flatten().filter(|other| other.fsid == room.fsid);
-            Some(((room.blocks * room.block) >> 20) / sharing.count() as u64).filter(|mib| *mib > 0)
+        let weight = |usage: &Option<DiskUsage>| {
+            let usage = usage.filter(|_| survey.is_weighted)?;
+            let sharing = survey.usages.iter().flatten().filter(|other| other.fsid == usage.fsid);
+            Some(((usage.blocks * usage.block) >> 20) / sharing.count() as u64)
+                .filter(|mib| *mib > 0)
         };
-        let weights: Option<Vec<u64>> = survey.rooms.iter().map(weight).collect();
+        let weights: Option<Vec<u64>> = survey.usages.iter().map(weight).collect();
         weights.unwrap_or_else(|| vec![1; graph.sets.len()])
     }
 }

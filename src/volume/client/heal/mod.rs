@@ -7,22 +7,21 @@ mod data;
 mod entry;
 mod metadata;
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
 use super::afr::Set;
 use super::afr::lock::{self, Held};
-use super::session::{Session, path_of};
+
 use super::wire::{Answer, Call};
-use crate::volume::VolumeEvent;
+
 use crate::volume::gfid::Gfid;
 use crate::volume::heal::{Choice, Plan, chosen, plan};
 use crate::volume::replicate::{Blames, Kids};
 use crate::volume::rpc::{Domain, Fop, Inode, Lock, Reply, Xattrop};
 use crate::volume::xattr::{AFR, DIRTY, Kind, Pending};
-use crate::world::What;
 
 pub use entry::{name, settle_name};
 
@@ -38,32 +37,6 @@ pub struct Healed {
 }
 
 impl Healed {
-    pub fn tell(&self, session: &Session, set: &Set, gfid: Gfid) {
-        if (self.done.is_empty() && self.split.is_empty()) || !session.reporter.is_watched() {
-            return;
-        }
-        let graph = session.files.graph();
-        let path = path_of(set, gfid).unwrap_or_else(|| format!("<gfid:{gfid}>"));
-        let names = (0..)
-            .zip(&graph.volume.bricks)
-            .map(|(n, brick)| (graph.volume.client_name(n), brick.name()));
-        let names: HashMap<String, String> = names.collect();
-        let brick = |kid: usize| names.get(&set.shape.slots[kid]).cloned().unwrap_or_default();
-        for (kind, from, to) in &self.done {
-            let (volume, path, kind) = (graph.volume.name.clone(), path.clone(), *kind);
-            let (from, to) = (brick(*from), to.iter().map(brick).collect());
-            let bytes = if kind == Kind::Data { self.bytes } else { 0 };
-            let healed = VolumeEvent::Healed { volume, path, kind, from, to, bytes };
-            session.reporter.report(None, What::Volume(healed));
-        }
-        for kind in &self.split {
-            let (volume, path) = (graph.volume.name.clone(), path.clone());
-            session
-                .reporter
-                .report(None, What::Volume(VolumeEvent::SplitBrain { volume, path, kind: *kind }));
-        }
-    }
-
     fn note(&mut self, kind: Kind, source: usize, sinks: Kids) {
         if !sinks.is_empty() {
             self.done.push((kind, source, sinks));

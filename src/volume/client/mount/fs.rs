@@ -323,7 +323,7 @@ impl Filesystem for Fs {
         reply: ReplyLock,
     ) {
         let request = self.lock_request(ino, fh, owner, (start, end, kind, pid));
-        match request.and_then(|request| self.test_lock(request)) {
+        match request.and_then(|request| self.0.test_lock(request)) {
             Ok(Some(lock)) => {
                 let kind = if lock.exclusive { libc::F_WRLCK } else { libc::F_RDLCK };
                 reply.locked(lock.start, lock.end, kind, lock.pid);
@@ -347,7 +347,7 @@ impl Filesystem for Fs {
         reply: ReplyEmpty,
     ) {
         let request = self.lock_request(ino, fh, owner, (start, end, kind, pid));
-        answer!(reply, request, request => self.set_lock(request, sleep.then(|| req.pid()), reply));
+        answer!(reply, request, request => self.0.set_lock(request, sleep.then(|| req.pid()), reply));
     }
 
     fn release(
@@ -426,7 +426,7 @@ impl Filesystem for Fs {
     }
 
     fn statfs(&self, _req: &Request, _ino: INodeNo, reply: ReplyStatfs) {
-        answer!(reply, self.0.session.files.room(), r => {
+        answer!(reply, self.0.session.files.disk_usage(), r => {
             let block = u32::try_from(r.block).unwrap_or(4096);
             reply.statfs(r.blocks, r.free, r.available, r.files, r.files_free, block, 255, block);
         });

@@ -6,12 +6,13 @@
 //! kinds conflict with each other.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use fuser::{Errno, FileHandle, ReplyEmpty};
 use parking_lot::Mutex;
 
-use super::fs::Fs;
+use super::Mounted;
 use crate::fuse::reply_empty;
 use crate::sys;
 use crate::volume::client::dht::Files;
@@ -141,10 +142,15 @@ fn is_signalled(process: u32) -> bool {
     (mask("SigPnd:") | mask("ShdPnd:")) & !mask("SigBlk:") & !mask("SigIgn:") != 0
 }
 
-impl Fs {
+impl Mounted {
     /// Handles `F_SETLK`, `F_SETLKW` and flock(2). `waiter` is the process, if it wants to wait.
-    pub(super) fn set_lock(&self, request: Request, waiter: Option<u32>, reply: ReplyEmpty) {
-        let mounted = self.0.clone();
+    pub(super) fn set_lock(
+        self: &Arc<Self>,
+        request: Request,
+        waiter: Option<u32>,
+        reply: ReplyEmpty,
+    ) {
+        let mounted = self.clone();
         // The next holder must see everything that was written under this lock.
         mounted.buffers.drain(request.gfid);
         let first = mounted.locks.set(&mounted.session.files, &request);
@@ -176,7 +182,7 @@ impl Fs {
         &self,
         Request { gfid, owner, lock, .. }: Request,
     ) -> Result<Option<FileLock>, i32> {
-        let set = self.0.session.files.set_of(gfid)?;
+        let set = self.session.files.set_of(gfid)?;
         let answers = set.wire.ask(set.ready()?, &[Fop::TestFileLock { gfid, owner, lock }]);
         Ok(answers.iter().find_map(|(_, answer)| match answer.last() {
             Ok(Reply::Conflict(conflict)) => *conflict,

@@ -2,7 +2,7 @@
 //!
 //! It shows the stack of translators that GlusterFS would load for the volume, each with its type,
 //! options, subvolumes and `private` state, and some facts about the process. The tree is built
-//! anew for every request. GlusterFS's `profile`, `latency` and `meminfo` files are not
+//! afresh for every request. GlusterFS's `profile`, `latency` and `meminfo` files are not
 //! implemented, and nothing is writable.
 
 use std::fmt::Display;

@@ -68,8 +68,8 @@ impl Fs {
         }
     }
 
-    /// Looks up a name, and returns how long the kernel may cache it. A file in metadata split-brain
-    /// is still found, so that the user can inspect and resolve it.
+    /// Looks up a name, and returns how long the kernel may cache it. A file in metadata
+    /// split-brain is still found, so that the user can inspect and resolve it.
     pub(super) fn lookup_with_ttl(
         &self,
         parent: INodeNo,
@@ -109,7 +109,8 @@ impl Fs {
         let gfid = self.gfid(ino)?;
         self.0.buffers.drain(gfid);
         match self.0.session.files.stat(gfid) {
-            // In a metadata split-brain, GlusterFS shows one replica's attributes but refuses access.
+            // In a metadata split-brain, GlusterFS shows one replica's attributes but refuses
+            // access.
             Err(libc::EIO) => {
                 let copy = self.0.session.files.set_of(gfid)?.any_copy(gfid).ok_or(libc::EIO)?;
                 Ok(attr(gfid, &copy.iatt))

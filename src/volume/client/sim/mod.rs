@@ -106,7 +106,8 @@ struct SimWire {
 }
 
 impl Sim {
-    /// Starts a volume's bricks below `root`. Each process name adds a client that is not connected.
+    /// Starts a volume's bricks below `root`. Each process name adds a client that is not
+    /// connected.
     pub fn new(root: &Path, volume: Volume, processes: &[&'static str]) -> Arc<Self> {
         let count = volume.bricks.len();
         let dirs: Vec<PathBuf> = (0..count).map(|i| root.join(format!("b{i}"))).collect();
@@ -225,7 +226,7 @@ impl Sim {
         (0..self.dirs.len()).for_each(|brick| self.disconnect(client, brick));
     }
 
-    /// Kills a client. Its thread goes on, but reaches no brick.
+    /// Kills a client. Its thread continues, but reaches no brick.
     pub fn kill_client(&self, client: usize) {
         self.state.lock().clients[client].is_dead = true;
         self.leave(client);
