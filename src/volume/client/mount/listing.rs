@@ -9,6 +9,7 @@ use fuser::{FileAttr, FileType, Generation, INodeNo, ReplyDirectory, ReplyDirect
 
 use super::attr::{attr, bare, kind_of};
 use super::fs::Fs;
+use super::virtual_files;
 use crate::volume::rpc::{Entry, Inode};
 
 /// The entries `.` and `..`, with their offsets.
@@ -19,15 +20,18 @@ impl Fs {
         if let Some(listing) = self.0.inodes.listing(fh).filter(|_| offset > 0) {
             return Ok(listing);
         }
-        let gfid = self.gfid(ino)?;
-        let entries = self.0.session.files.readdir(gfid, true)?;
+        let entries = match self.virtual_node(ino) {
+            Some(node) => virtual_files::entries(node?)?,
+            None => self.0.session.files.readdir(self.gfid(ino)?, true)?,
+        };
         Ok(self.0.inodes.keep_listing(fh, entries))
     }
 
     /// Returns an entry's inode and how long the kernel may cache it.
     ///
-    /// A listing comes from one replica, so an entry is looked up again if that replica may be stale
-    /// or the entry is a directory on several sets. An entry in split-brain is listed by name only.
+    /// A listing comes from one replica, so an entry is looked up again if that replica may be
+    /// stale or the entry is a directory on several sets. An entry in split-brain is listed by name
+    /// only.
     fn listed(&self, dir: INodeNo, entry: &Entry) -> (Option<Inode>, Duration) {
         let whole = |i: &Inode| !i.iatt.is_dir() || self.0.session.files.graph().sets.len() == 1;
         let clean = |i: &Inode| i.blame.is_empty() && !self.0.buffers.is_dirty(i.gfid);
@@ -60,7 +64,7 @@ impl Fs {
             }
         }
         for (n, entry) in (3..).zip(listing.iter()).skip(seen(offset)) {
-            let number = entry.inode.as_ref().map_or(n, |i| i.gfid.ino());
+            let number = entry.inode.as_ref().map_or(n | 1 << 62, |i| i.gfid.ino());
             if reply.add(INodeNo(number), n, kind_of(entry.kind), OsStr::from_bytes(&entry.name)) {
                 break;
             }
