@@ -1,21 +1,26 @@
-//! The volume's command line, end to end: real managers and bricks as processes, four servers side by side.
+//! End-to-end tests of the `gluster` command, with real glusterd and brick processes on four
+//! servers side by side.
 //!
-//! Each file `tests/gluster/*.txt` is a transcript: a line `$ SERVER COMMAND [<<< INPUT]`, then what it prints. Standard error
-//! is marked with `! `, an exit code other than 0 is the line `[CODE]`, and a blank at the end of a line is shown as `␠`. What
-//! differs from run to run is shown by a word of its own: `<uuid>`, `<pid>`; the folder of the bricks is always `/tmp/golden`.
-//! `BLESS=1 cargo test --test gluster_cli` writes what was seen; read it before you keep it.
+//! Each file `tests/gluster/*.txt` is a transcript: a line `$ SERVER COMMAND [<<< INPUT]`, then its
+//! output. Standard error is marked with `! `, a non-zero exit code is the line `[CODE]`, a
+//! trailing space is `␠`, and an empty line is `¶`. Values that change between runs are `<uuid>`
+//! and `<pid>`, and the bricks are always in `/tmp/golden`.
+//!
+//! `BLESS=1 cargo test --test gluster_cli` rewrites the transcripts. Review the changes.
 
 #[path = "common/as_root.rs"]
 mod as_root;
 #[path = "gluster/pool.rs"]
 mod pool;
+#[path = "common/skip.rs"]
+mod skip;
 
 use std::fmt::Write as _;
 use std::path::Path;
 
 use pool::Pool;
 
-/// Runs every command of a transcript, and compares what it says with what is written.
+/// Runs every command of a transcript, and compares the output with the transcript.
 fn replay(name: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/gluster").join(name);
     let written = std::fs::read_to_string(&path).unwrap();
@@ -33,11 +38,11 @@ fn replay(name: &str) {
     if std::env::var_os("BLESS").is_some() {
         std::fs::write(&path, seen).unwrap();
     } else {
-        assert!(seen == written, "{name}: saw\n{seen}\nbut hoped for\n{written}\n{}", pool.logs());
+        assert!(seen == written, "{name}: got\n{seen}\nbut expected\n{written}\n{}", pool.logs());
     }
 }
 
-/// Blank lines between commands, none within what they say, are for the reader alone.
+/// Normalises the blank lines between commands, which are only there for the reader.
 fn tidy(text: &str) -> String {
     let mut out = String::new();
     for line in text.lines().filter(|l| !l.is_empty()) {
@@ -48,58 +53,67 @@ fn tidy(text: &str) -> String {
     out.trim_start().to_owned()
 }
 
-/// The pool: probing, states, leaving.
+/// Replays a transcript that mounts a volume. Outside a world, that needs root and FUSE.
+fn replay_with_mount(name: &str) {
+    let has_fuse = std::fs::OpenOptions::new().write(true).open("/dev/fuse").is_ok();
+    if terrarium::sandbox::is_host_root() && has_fuse {
+        replay(name);
+    } else {
+        skip::skip("mounting a volume outside a world needs root and /dev/fuse");
+    }
+}
+
 #[test]
-fn a_pool_is_made_and_left() {
+fn peers_join_and_leave_the_pool() {
     replay("peers.txt");
 }
 
-/// A volume from its creation to its deletion, with every refusal on the way.
 #[test]
-fn a_volume_lives_and_dies() {
+fn volumes_are_created_started_stopped_and_deleted() {
     replay("volume.txt");
 }
 
-/// Options: what is set, and what is refused.
 #[test]
-fn options_are_set_and_refused() {
+fn options_are_set_read_reset_and_validated() {
     replay("options.txt");
 }
 
-/// A volume grows by whole sets of bricks.
 #[test]
-fn bricks_are_added() {
+fn bricks_are_added_removed_replaced_and_reset() {
     replay("bricks.txt");
 }
 
-/// Mounted, a brick killed, written to, healed; and a split-brain made and resolved. Needs root and FUSE.
 #[test]
-fn a_volume_heals() {
-    if !can_mount() {
-        eprintln!("skipped: what it asks the mount the kernel tells root alone");
-        return;
-    }
-    replay("heal.txt");
-    replay("split_brain.txt");
+fn bricks_report_their_internals() {
+    replay("admin.txt");
 }
 
-/// Files move when bricks come and go.
 #[test]
-fn files_move_with_the_bricks() {
-    if !can_mount() {
-        eprintln!("skipped: what it asks the mount the kernel tells root alone");
-        return;
-    }
-    replay("rebalance.txt");
+fn glusterd_enforces_server_quorum_and_runs_hooks() {
+    replay("supervision.txt");
 }
 
-fn can_mount() -> bool {
-    terrarium::sandbox::is_host_root()
-        && std::fs::OpenOptions::new().write(true).open("/dev/fuse").is_ok()
-}
-
-/// Words that are no command, prompts without an answer.
 #[test]
-fn the_command_line_behaves_as_the_real_one() {
+fn usage_errors_and_prompts_match_glusterfs() {
     replay("words.txt");
+}
+
+#[test]
+fn a_brick_that_was_down_is_healed() {
+    replay_with_mount("heal.txt");
+}
+
+#[test]
+fn split_brain_is_listed_and_resolved() {
+    replay_with_mount("split_brain.txt");
+}
+
+#[test]
+fn files_move_when_bricks_are_added_and_removed() {
+    replay_with_mount("rebalance.txt");
+}
+
+#[test]
+fn a_scrub_finds_a_corrupt_copy() {
+    replay_with_mount("scrub.txt");
 }

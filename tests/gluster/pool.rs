@@ -209,5 +209,7 @@ fn normal(line: &str) -> String {
     let uuid =
         regex::Regex::new("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}").unwrap();
     let pid = regex::Regex::new(r"( Y       )\d+ *␠?$").unwrap();
-    pid.replace(&uuid.replace_all(line, "<uuid>"), "$1<pid>").into_owned()
+    let xml_pid = regex::Regex::new(r"<pid>\d+</pid>").unwrap();
+    let line = pid.replace(&uuid.replace_all(line, "<uuid>"), "$1<pid>").into_owned();
+    xml_pid.replace(&line, "<pid><pid></pid>").into_owned()
 }

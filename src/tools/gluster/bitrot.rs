@@ -1,11 +1,13 @@
 //! `volume bitrot`: the scrub that finds corrupt copies. The output is that of GlusterFS 10.3, but
 //! the scrub compares the copies of each file instead of checking signatures.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::session::{Failure, Outcome, Session, warn};
 use super::xml::node;
 use crate::tools::output::told;
+use crate::volume::client::heal_info::heal_info;
 use crate::volume::definition::Volume;
 use crate::volume::glusterd::change::Change;
 use crate::volume::glusterd::log::format_time;
@@ -78,12 +80,30 @@ fn change(session: &Session, name: &str, set: &[(&str, &str)], text: &str) -> Ou
 }
 
 fn status(session: &Session, name: &str) -> Outcome {
-    let (volume, reports) = session.query(name, About::Scrub { start: false }).map_err(refused)?;
+    let (volume, mut reports) =
+        session.query(name, About::Scrub { start: false }).map_err(refused)?;
     if session.xml {
         return Err(Failure::unsupported("scrub status --xml", "gluster-instead-no-xml"));
     }
+    drop_healed_copies(session, &volume, &mut reports);
     crate::tools::output::say(&status_text(&volume, &reports));
     Ok(())
+}
+
+/// Removes the corrupt copies that self-heal has repaired since the scrub. While a brick is down,
+/// that cannot be known, so all are kept.
+fn drop_healed_copies(session: &Session, volume: &Volume, reports: &mut [Report]) {
+    if reports.iter().all(|report| report.scrub.corrupt.is_empty()) {
+        return;
+    }
+    let Ok(bricks) = heal_info(volume, &session.source(), &session.place.name) else { return };
+    let lists: Option<Vec<_>> = bricks.into_iter().map(|brick| brick.entries).collect();
+    let Some(lists) = lists else { return };
+    let pending: BTreeSet<String> =
+        lists.iter().flatten().map(|entry| entry.gfid.to_string()).collect();
+    for report in reports {
+        report.scrub.corrupt.retain(|(gfid, ..)| pending.contains(gfid));
+    }
 }
 
 /// Formats the results of all servers.
