@@ -1,5 +1,7 @@
-//! Leaving is safe: a world that was closed goes on as it was left, however it ended. Each kind of thing is made, the
-//! whole program is killed with SIGKILL (no process of it has a chance to write anything down), and the world is opened anew.
+//! Tests that a world continues where it left off, however it was closed.
+//!
+//! Each test creates something, kills all processes with SIGKILL so that none can save its state,
+//! and opens the world again.
 
 mod common;
 
@@ -10,12 +12,12 @@ use common::{Helper, Home, err, everybody, out, processes_with, wait_until};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-/// The world of a test, by a name that no other has.
+/// Returns a world name that is unique to this test.
 fn world(home: &Home) -> String {
     home.path().file_name().unwrap().to_string_lossy().replace('.', "left-")
 }
 
-/// Does things in the world, and returns when they are done; it is still up.
+/// Runs a script in the world and waits for it to finish. The world keeps running.
 fn begin(home: &Home, script: &str) -> Helper {
     let script = format!("set -e; ({script}); touch done; exec sleep 1000");
     let mut command = home.terrarium(["run", "--world", &world(home), "--", "sh", "-c", &script]);
@@ -27,7 +29,7 @@ fn begin(home: &Home, script: &str) -> Helper {
     world
 }
 
-/// As when the battery dies: every process of the world at once.
+/// Kills all processes of the world at once, as a power failure would.
 fn die(home: &Home, child: Helper) {
     let world = world(home);
     let all = processes_with(&world);
@@ -39,13 +41,14 @@ fn die(home: &Home, child: Helper) {
     wait_until("nothing is left", || is_over(home));
 }
 
-/// Whether all of it has ended. A process that ends has no name any more while it still holds the world's lock.
+/// Returns true once the world has ended. An exiting process loses its command line before it
+/// releases the lock, so both are checked.
 fn is_over(home: &Home) -> bool {
     let runs = || out(&home.terrarium(["worlds"]).output().unwrap()).contains("runs");
     processes_with(&world(home)).is_empty() && !runs()
 }
 
-/// What a script says in the world that is opened again.
+/// Reopens the world, runs a script and returns its output.
 fn again(home: &Home, script: &str) -> String {
     let output = home
         .terrarium(["run", "--world", &world(home), "--", "sh", "-c", script])
@@ -54,9 +57,10 @@ fn again(home: &Home, script: &str) -> String {
     out(&output) + &err(&output)
 }
 
-/// Logs and terms are on disk; a node that was killed is dead, one that was paused is paused, and a cut link is cut.
+/// Logs and terms are restored. Killed nodes stay dead, paused nodes stay paused, and cut links
+/// stay cut.
 #[test]
-fn nodes() {
+fn raft_nodes_are_restored() {
     for who in everybody() {
         let home = Home::of(who);
         let script = "lab nodes 3; until lab client n1 SET x 5; do sleep 0.1; done; lab kill n2; lab pause n3; lab cut n1 n3";
@@ -73,9 +77,10 @@ fn nodes() {
     }
 }
 
-/// A union is mounted again with the branches that it had last, also those of a remount, and what was whited out is hidden.
+/// A union is mounted again with its latest branches, including those added by a remount, and its
+/// whiteouts still apply.
 #[test]
-fn a_union() {
+fn a_union_is_restored() {
     for who in everybody() {
         let home = Home::of(who);
         let script = "cd /srv; mkdir a b c m; echo 1 > b/one; echo 2 > b/two; echo 3 > c/three; \
@@ -90,8 +95,8 @@ const VOLUME: &str = "gluster peer probe server2; gluster peer probe server3; \
     gluster volume create gv0 replica 3 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0; \
     gluster volume start gv0; mkdir -p /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0; echo one > /mnt/gv0/file";
 
-/// Pool, bricks, managers and the mount come back; a brick that was killed stays dead and does not learn what it missed, until
-/// somebody starts it. So does a mount whose client was killed: it is there, and dead.
+/// The pool, the bricks, glusterd and the mount are restored. A killed brick stays dead and is not
+/// healed until it is started. A mount whose client was killed is restored as a dead mount.
 #[test]
 fn a_volume_with_a_dead_brick() {
     for who in everybody() {
@@ -115,17 +120,17 @@ fn a_volume_with_a_dead_brick() {
     }
 }
 
-/// A manager that was killed stays dead, and its brick, which went on without it, comes back. The mount, which had its volume
-/// from that manager, finds another.
+/// A killed glusterd stays dead, but its brick is restored. A mount that got its volfile from that
+/// glusterd uses another one.
 #[test]
-fn a_brick_without_its_manager() {
+fn a_brick_is_restored_without_its_glusterd() {
     for who in everybody() {
         let home = Home::of(who);
         die(&home, begin(&home, &format!("{VOLUME}; lab kill server1/glusterd")));
         let said = again(&home, "cat /mnt/gv0/file; lab status | awk '/^server1/ {print $1, $4}'");
         let hoped = "one\nserver1/glusterd ended\nserver1/glustershd ended:\nserver1:/data/brick1/gv0 running\n";
         assert_eq!(said, hoped, "{who:?}");
-        // Where no server of it runs a mount comes back all the same, and works as soon as they do.
+        // A mount is restored even if none of its servers is running, and works once they are.
         again(&home, "lab kill server1 server2 server3");
         let asked = "LC_ALL=C cat /mnt/gv0/file 2>&1 | grep -o 'not connected'; lab start server1 server2 server3; \
                      until cat /mnt/gv0/file 2> /dev/null; do sleep 0.1; done";
@@ -133,10 +138,10 @@ fn a_brick_without_its_manager() {
     }
 }
 
-/// A container that ran is started anew, with the volume that is bound into it and what was mounted inside; one that was stopped
-/// stays so.
+/// A running container is restarted with its bound volume and its own mounts. A stopped one stays
+/// stopped.
 #[test]
-fn a_container() {
+fn a_container_is_restored() {
     for who in everybody() {
         let home = Home::of(who);
         let script = format!(
@@ -159,7 +164,8 @@ fn a_container() {
     }
 }
 
-/// What runs forward and is left in the middle: a union comes and goes, a brick dies and is started. `n` counts what is done.
+/// A script to interrupt: it mounts and unmounts a union, and kills and starts a brick. `n` counts
+/// the finished steps.
 const RESTLESS: &str = r#"
 brick=server2:/data/brick1/gv0
 runs() { lab status | grep -q "^$1 .*running"; }
@@ -178,16 +184,16 @@ while :; do
     n=$((n + 1)); echo $n > n.new; mv n.new n
 done"#;
 
-/// The state after so much was done.
+/// Returns the expected state after `done` steps.
 fn state(done: usize) -> &'static str {
     ["union down, brick up", "union up, brick up", "union up, brick down", "union up, brick up"]
         [done % 4]
 }
 
-/// Left at any moment, in any way, a world comes back as it was after the last thing that was done, or the one that was being
-/// done. `TERRARIUM_LEAVE=100` leaves a hundred times.
+/// A world that is closed at a random moment is restored to its state after the last finished step
+/// or the interrupted one. Set `TERRARIUM_LEAVE=100` to repeat this 100 times.
 #[test]
-fn any_moment() {
+fn a_world_closed_at_any_moment_is_restored() {
     let times = std::env::var("TERRARIUM_LEAVE").map_or(3, |times| times.parse().unwrap());
     for who in everybody() {
         let home = Home::of(who);

@@ -1,4 +1,4 @@
-//! The sandbox from outside: what `run` and `enter` promise, as root and as an ordinary user, on real namespaces.
+//! Tests the guarantees of `run` and `enter` from outside, as root and as an ordinary user.
 
 mod common;
 
@@ -10,7 +10,7 @@ use common::{Helper, Home, Who, err, everybody, out, processes_with, wait_until}
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-/// A world that runs `sleep` until it is killed, once it is up.
+/// Starts a world that runs `sleep`, and waits until it is up.
 fn sleeping(home: &Home, name: &str) -> Child {
     let script = "touch up; exec sleep 1000";
     let child = home
@@ -22,8 +22,8 @@ fn sleeping(home: &Home, name: &str) -> Child {
     child
 }
 
-/// `run` passes the command's status on; its own failures are 125; a command that is not there is 127, one that cannot
-/// be run 126; a signal is 128 and its number.
+/// `run` returns the command's exit code, 125 for its own failures, 126 if the command cannot be
+/// run, 127 if it does not exist, and 128 plus the number of a fatal signal.
 #[test]
 fn run_passes_the_status_on() {
     for who in everybody() {
@@ -39,7 +39,8 @@ fn run_passes_the_status_on() {
     }
 }
 
-/// Inside one is root on a machine of its own; the host is to be read, the working folder to be written.
+/// Inside, the user is root on a private machine. The host is read-only and the working folder is
+/// writable.
 #[test]
 fn inside_is_a_private_machine() {
     for who in everybody() {
@@ -65,7 +66,7 @@ fn inside_is_a_private_machine() {
     }
 }
 
-/// Standard input, output and error are the command's own, to the byte.
+/// Standard input, output and error reach the command unchanged.
 #[test]
 fn run_is_transparent() {
     for who in everybody() {
@@ -87,8 +88,8 @@ fn run_is_transparent() {
     }
 }
 
-/// Whatever moment the outermost process is killed with -9: no process, no mount and no file outside the state
-/// directory is left, and the next run cleans the state directory too.
+/// Whenever the outermost process is killed with SIGKILL, no process, mount or file outside the
+/// state directory remains. The next run cleans the state directory.
 #[test]
 fn kill_9_leaves_nothing() {
     for who in everybody() {
@@ -113,12 +114,12 @@ fn kill_9_leaves_nothing() {
         assert_eq!(fs::read_dir(home.work()).unwrap().count(), 0, "{who:?}");
         assert!(home.run("true").status.success());
         let left = fs::read_dir(home.state().join("terrarium/worlds")).unwrap().count();
-        assert_eq!(left, 0, "{who:?}: the next run heals the state directory");
+        assert_eq!(left, 0, "{who:?}: the next run cleans the state directory");
     }
 }
 
-/// Killed with -9 while the world is up, the outermost process leaves nothing at all: its guard removes the world's folder and
-/// root's control group, without waiting for a next start.
+/// If the outermost process is killed while the world is running, the guard removes the world's
+/// folder and root's cgroup at once.
 #[test]
 fn the_guard_cleans_up() {
     for who in everybody() {
@@ -142,10 +143,10 @@ fn the_guard_cleans_up() {
     }
 }
 
-/// What lies in a world is nobody else's business: a set-user-id program that root of a container leaves there cannot be run
-/// by another user of this machine.
+/// Other users cannot enter a world's folder, so they cannot run a setuid program that a container
+/// has left there.
 #[test]
-fn a_worlds_folder_is_closed() {
+fn a_worlds_folder_is_private() {
     use std::os::unix::fs::PermissionsExt;
     for who in everybody() {
         let home = Home::of(who);
@@ -155,7 +156,7 @@ fn a_worlds_folder_is_closed() {
     }
 }
 
-/// The keys of the login outside stay outside: the world has a session keyring of its own.
+/// A world has its own session keyring and cannot see the keys of the login session.
 #[test]
 fn keys_stay_outside() {
     for who in everybody() {
@@ -166,9 +167,9 @@ fn keys_stay_outside() {
     }
 }
 
-/// Two worlds at a time do not meet; `enter` needs to be told which one, and joins that one.
+/// Two running worlds are isolated from each other, and `enter` needs the name of one.
 #[test]
-fn two_worlds_do_not_meet() {
+fn two_worlds_are_isolated() {
     for who in everybody() {
         let home = Home::of(who);
         let mut first = sleeping(&home, "first");
@@ -221,8 +222,8 @@ fn two_worlds_do_not_meet() {
     }
 }
 
-/// A world in the background is stopped when it reads from the terminal; `worlds stop` ends it all the same, even if its keeper was
-/// stopped as well.
+/// A world in the background is stopped when it reads from the terminal. `worlds stop` still ends
+/// it, even if its keeper is stopped too.
 #[test]
 fn a_stopped_world_is_ended() {
     for who in everybody() {
@@ -237,9 +238,10 @@ fn a_stopped_world_is_ended() {
     }
 }
 
-/// Worlds open and close at once, and each start looks for what dead ones have left: none takes a living one for dead.
+/// Each start removes what dead worlds have left. It must not mistake a world that is just starting
+/// or stopping for a dead one.
 #[test]
-fn a_crowd_of_worlds() {
+fn many_worlds_open_and_close_concurrently() {
     for who in everybody() {
         let home = Home::of(who);
         let one = || {
@@ -252,14 +254,14 @@ fn a_crowd_of_worlds() {
     }
 }
 
-/// The wall, tried from inside: nothing read-only can be made writable or uncovered, no process of the host can be seen, signalled
-/// or entered, and what belongs to the machine as a whole is not for root of a world, whoever opened it.
+/// On every server, read-only mounts cannot be made writable or removed, host processes cannot be
+/// seen, signalled or entered, and host-wide settings cannot be changed.
 #[test]
-fn the_wall_holds() {
-    everybody().into_iter().for_each(wall_of);
+fn the_sandbox_refuses_changes_to_the_host() {
+    everybody().into_iter().for_each(check_boundary);
 }
 
-fn wall_of(who: Who) {
+fn check_boundary(who: Who) {
     let home = Home::of(who);
     let outside = Helper(std::process::Command::new("sleep").arg("1000").spawn().unwrap());
     let pid = outside.0.id();
@@ -303,7 +305,8 @@ fn wall_of(who: Who) {
     );
 }
 
-/// A signal to `run` reaches the command; one that ends the command ends `run` with 128 and its number.
+/// A signal to `run` reaches the command. If it kills the command, `run` exits with 128 plus its
+/// number.
 #[test]
 fn signals_reach_the_command() {
     for who in everybody() {
@@ -322,7 +325,7 @@ fn signals_reach_the_command() {
     }
 }
 
-/// A command inside is ended by a pipe that nobody reads, as outside: the program's own handling of SIGPIPE is not passed on.
+/// Terrarium ignores SIGPIPE, but the command must not inherit that.
 #[test]
 fn a_broken_pipe_ends_the_command() {
     for who in everybody() {

@@ -1,4 +1,4 @@
-//! The wall, tried from inside: each test is a way out that was once open.
+//! Tests the sandbox boundary from inside. Each test covers an escape that was once possible.
 
 mod common;
 #[path = "common/network.rs"]
@@ -17,12 +17,12 @@ use std::process::{Command, Output, Stdio};
 
 use common::{Helper, Home, Who, err, everybody, out, processes_with, wait_until};
 
-/// A line discipline that is no terminal's (N_NULL).
+/// N_NULL, a line discipline that would disable the terminal.
 static DISCIPLINE: libc::c_int = 27;
 
-/// What a shell cannot try. Runs inside, as this same test program: [`tries`].
+/// Makes system calls that a shell cannot make. [`tries`] runs this test inside a world.
 #[test]
-#[ignore = "an attempt, to be made inside a world"]
+#[ignore = "other tests run this inside a world"]
 fn attempt() {
     let word = |name: &str| std::env::var(name).unwrap();
     let done = |result: i64| if result < 0 { Err(std::io::Error::last_os_error()) } else { Ok(()) };
@@ -80,7 +80,8 @@ fn attempt() {
     println!("{}", through.map_or_else(|e| format!("refused: {e}"), |()| "THROUGH".into()));
 }
 
-/// Puts this program where a world can make an [`attempt`] with it; gives the line for a shell.
+/// Copies this test program to the working folder, and returns the shell command that runs
+/// [`attempt`].
 fn ready(home: &Home) -> &'static str {
     let program = home.work().join("attempt");
     if !program.exists() {
@@ -90,7 +91,7 @@ fn ready(home: &Home) -> &'static str {
     "./attempt --ignored --exact attempt --nocapture"
 }
 
-/// Has a world make an [`attempt`]; gives what came of it.
+/// Runs an [`attempt`] in a world and returns its result.
 fn tries(home: &Home, attempt: &str, to: &Path) -> String {
     let mut run = home.terrarium(["run", "--", "sh", "-c", ready(home)]);
     let output = run.env("ATTEMPT", attempt).env("TO", to).output().unwrap();
@@ -103,7 +104,7 @@ fn in_world(home: &Home, script: &str) -> Output {
     home.terrarium(["run", "--world", "kept", "--", "sh", "-c", script]).output().unwrap()
 }
 
-/// Whoever is inside cannot write what the next start goes by. So a link that is planted in a kept world leads nowhere.
+/// A world cannot modify the paths that the next start relies on, so planted links have no effect.
 #[test]
 fn planted_links_lead_nowhere() {
     for who in everybody() {
@@ -133,13 +134,13 @@ fn planted_links_lead_nowhere() {
     }
 }
 
-/// What the shell outside would take for typed cannot be put into its terminal; and nobody speaks to its keys, or to the machine that
-/// this one may run on.
+/// A world cannot inject input into the outer terminal, use the login's keys, or reach the
+/// hypervisor.
 #[test]
-fn nobody_types_outside() {
+fn terminal_injection_and_other_escapes_are_blocked() {
     for who in everybody() {
         let home = Home::of(who);
-        // Without a terminal the kernel's own answer is another one (ENXIO, ENOTTY): the filter is there first.
+        // The filter answers before the kernel, which would return ENXIO or ENOTTY here.
         for attempt in ["paste", "deafen", "mute", "keys", "machine", "modem"] {
             assert!(
                 tries(&home, attempt, Path::new("")).contains("not permitted"),
@@ -149,8 +150,8 @@ fn nobody_types_outside() {
     }
 }
 
-/// Many machines start a program of their own, as root, for each that crashes. None is started for what crashes inside, whatever limit
-/// is asked for.
+/// Many hosts run a core handler as root for each crash. A crash in a world does not trigger it,
+/// whatever core limit the process asks for.
 #[test]
 fn a_crash_stays_inside() {
     for who in everybody() {
@@ -164,9 +165,9 @@ fn a_crash_stays_inside() {
     }
 }
 
-/// A socket obeys whoever can name it, be it bound read-only. None of this machine has a name inside.
+/// A socket accepts connections even through a read-only mount, so no host socket may be visible.
 #[test]
-fn no_socket_of_the_host() {
+fn host_sockets_are_unreachable() {
     for who in everybody() {
         let home = Home::of(who);
         let socket = Path::new(env!("CARGO_TARGET_TMPDIR"))
@@ -181,7 +182,8 @@ fn no_socket_of_the_host() {
         let _listener =
             UnixListener::bind_addr(&SocketAddr::from_abstract_name(&name).unwrap()).unwrap();
         assert!(tries(&home, "abstract", Path::new(&name)).contains("refused"), "{who:?}");
-        // Nor does one in a folder that is shown answer, however it was named.
+        // A socket in a visible folder is covered, whether it was bound by an absolute or a
+        // relative name.
         let shown = home.path().join("shown");
         fs::create_dir(&shown).unwrap();
         let _listeners = [shown.join("agent"), home.work().join("agent")].map(|path| {
@@ -207,9 +209,9 @@ fn no_socket_of_the_host() {
     }
 }
 
-/// `$HOME` is not shown; what is asked for by name is there to be read.
+/// `$HOME` is hidden, but a folder named with `--see` can be read.
 #[test]
-fn what_is_seen_of_a_home() {
+fn the_home_is_hidden_except_for_see_folders() {
     for who in everybody() {
         let home = Home::of(who);
         fs::write(home.path().join("secret"), "").unwrap();
@@ -227,22 +229,23 @@ fn what_is_seen_of_a_home() {
     }
 }
 
-/// A world lives in the control group of the login that opened it. Nobody inside may get hold of that: `cgroup.kill` ends all of it.
+/// A world runs in the cgroup of the login session. It must not get access to that cgroup, because
+/// `cgroup.kill` would end the session.
 #[test]
-fn no_group_of_the_host() {
+fn host_cgroups_are_unreachable() {
     let home = Home::of(Who::User);
     for mount in [
         "mount -t cgroup2 none /mnt",
         "unshare -C mount -t cgroup2 none /mnt",
         "unshare -UrC mount -t cgroup2 none /mnt",
     ] {
-        assert!(!home.run(mount).status.success(), "this went through: {mount}");
+        assert!(!home.run(mount).status.success(), "this succeeded: {mount}");
     }
 }
 
-/// A file that a command is only to read stays as it is, wherever it lies.
+/// A file given as standard input cannot be modified, wherever it is.
 #[test]
-fn what_is_read_stays_as_it_is() {
+fn an_input_file_cannot_be_modified() {
     for who in everybody() {
         let home = Home::of(who);
         let file = home.path().join("read");
@@ -266,7 +269,7 @@ fn what_is_read_stays_as_it_is() {
     }
 }
 
-/// Descriptors that were open when `run` was called lead out; none comes along, to the command or to the world's own processes.
+/// Neither the command nor the world's own processes inherit the caller's other descriptors.
 #[test]
 fn descriptors_stay_outside() {
     for who in everybody() {
@@ -287,9 +290,10 @@ fn descriptors_stay_outside() {
     }
 }
 
-/// On its way in a process of the machine is seen inside for a moment, with all that it has open. Nobody can reach for that.
+/// A process that is entering the world is briefly visible inside. Its descriptors must not be
+/// accessible.
 #[test]
-fn nobody_reaches_for_who_comes_in() {
+fn descriptors_of_an_entering_process_are_inaccessible() {
     for who in everybody() {
         let home = Home::of(who);
         let mut run = home.terrarium(["run", "--world", "held", "--", "sh", "-c", ready(&home)]);
@@ -305,7 +309,7 @@ fn nobody_reaches_for_who_comes_in() {
     }
 }
 
-/// Has a command inherit an open file as number 77.
+/// Makes a command inherit `file` as descriptor 77.
 fn with_77<'a>(command: &'a mut Command, file: &fs::File) -> &'a mut Command {
     let fd = file.as_raw_fd();
     // SAFETY: dup2 is async-signal-safe; the descriptor is open until the command has started.
@@ -316,7 +320,8 @@ fn with_77<'a>(command: &'a mut Command, file: &fs::File) -> &'a mut Command {
     }
 }
 
-/// `kill 0` means the group of whoever says it: inside that is never the group of the script or the `make` that called `run`.
+/// `kill 0` signals the caller's process group, which must not be that of the script that called
+/// `run`.
 #[test]
 fn kill_0_stays_inside() {
     for who in everybody() {
@@ -331,7 +336,8 @@ fn kill_0_stays_inside() {
     }
 }
 
-/// Whoever is inside can take hold of what its init has open. The world ends all the same: with the command, or with `run` itself.
+/// A process inside can open the descriptors of init. The world must still end with the command or
+/// with `run`.
 #[test]
 fn no_world_outlives_its_opener() {
     for who in everybody() {
@@ -353,7 +359,7 @@ fn no_world_outlives_its_opener() {
     }
 }
 
-/// What a tired person types as root. Of the machine nothing changes but the working folder.
+/// Destructive commands typed as root change nothing on the host except the working folder.
 #[test]
 fn an_honest_mistake_stays_inside() {
     let state = |home: &Home| {
@@ -371,15 +377,15 @@ fn an_honest_mistake_stays_inside() {
             rm -rf /bin /boot /etc /home /lib /opt /root /srv /usr/local /var \"$HOME\" \"$PWD\"; kill -9 -1";
         fs::write(home.work().join("homework"), "").unwrap();
         home.run(mistakes);
-        assert_eq!(fs::read_dir(home.work()).unwrap().count(), 0, "{who:?}: it came so far");
+        assert_eq!(fs::read_dir(home.work()).unwrap().count(), 0, "{who:?}: the script reached rm");
         assert_eq!(state(&home), before, "{who:?}");
     }
 }
 
-/// Where there are no namespaces a node runs on the machine itself. It answers its own user alone, and nobody can send it what has no
-/// end.
+/// Without namespaces, a node runs on the host. It accepts only its own user's connections, and
+/// limits the size of requests.
 #[test]
-fn a_node_on_the_machine_itself() {
+fn a_node_on_the_host_accepts_only_its_user() {
     let home = Home::of(Who::User);
     let network = network::own();
     let address = format!("{network}.1");
@@ -403,11 +409,11 @@ fn a_node_on_the_machine_itself() {
     }
 }
 
-/// Without a home nothing is kept where others could have planted something.
+/// Without a home directory, worlds are not stored in a place that other users could have prepared.
 #[test]
-fn no_home_no_worlds() {
+fn worlds_need_a_home_directory() {
     if everybody().contains(&Who::Root) {
-        let home = Home::of(Who::User); // this user is in no table
+        let home = Home::of(Who::User); // this user is not in /etc/passwd
         let mut run = home.terrarium(["run", "--", "true"]);
         let output = run.env_remove("HOME").env_remove("XDG_STATE_HOME").output().unwrap();
         assert_eq!(output.status.code(), Some(125));
@@ -415,7 +421,7 @@ fn no_home_no_worlds() {
     }
 }
 
-/// The ids that root has in a world of the machine's root are nobody's, and so are those that `doctor` proposes.
+/// The subordinate IDs that `doctor` proposes are not assigned to any user.
 #[test]
 fn proposed_ids_are_free() {
     if everybody().contains(&Who::Root) {
@@ -430,7 +436,7 @@ fn proposed_ids_are_free() {
     let output = home.terrarium(["doctor"]).output().unwrap();
     let said = out(&output);
     assert_eq!(output.status.code(), Some(0), "{said}{}", err(&output));
-    let Some((_, range)) = said.split_once("echo $USER:") else { return }; // this user has some
+    let Some((_, range)) = said.split_once("echo $USER:") else { return }; // this user already has subordinate IDs
     let first: u32 = range.split(':').next().unwrap().parse().unwrap();
     for table in
         ["/etc/subuid", "/etc/subgid"].map(|table| fs::read_to_string(table).unwrap_or_default())
@@ -442,9 +448,10 @@ fn proposed_ids_are_free() {
     }
 }
 
-/// The working folder is opened with all that is below it: so not one that holds the home, the worlds or a part of the system.
+/// Everything below the working folder is shared, so it must not contain the home directory, the
+/// worlds or system folders.
 #[test]
-fn no_folder_too_many() {
+fn unsafe_working_folders_are_refused() {
     for who in everybody() {
         let home = Home::of(who);
         assert!(home.run("true").status.success());
@@ -476,7 +483,7 @@ fn no_folder_too_many() {
                 .unwrap();
             assert_eq!(status.code(), Some(125), "{who:?}: PATH has {path:?}");
         }
-        // What lies on `PATH` below the working folder runs outside as well.
+        // Programs in a `PATH` folder below the working folder also run outside.
         let tools = home.work().join("venv/bin");
         fs::create_dir_all(&tools).unwrap();
         fs::set_permissions(&tools, fs::Permissions::from_mode(0o777)).unwrap();
@@ -499,10 +506,10 @@ fn no_folder_too_many() {
     }
 }
 
-/// A program with a set-user-id bit or capabilities, left in the working folder, would lend its owner's rights to everybody who
-/// ever comes there.
+/// A program with a setuid bit or capabilities, left in the working folder, would give its owner's
+/// privileges to anyone who runs it.
 #[test]
-fn no_program_lends_rights() {
+fn no_setuid_program_can_be_left_behind() {
     for who in everybody() {
         let home = Home::of(who);
         for script in [
@@ -510,7 +517,7 @@ fn no_program_lends_rights() {
             "cp /bin/true c; chmod g+s c",
             "install -m 4755 /bin/true d",
         ] {
-            assert!(!home.run(script).status.success(), "{who:?}: this went through: {script}");
+            assert!(!home.run(script).status.success(), "{who:?}: this succeeded: {script}");
         }
         tries(&home, "create", &home.work().join("e"));
         for entry in fs::read_dir(home.work()).unwrap() {
@@ -522,7 +529,8 @@ fn no_program_lends_rights() {
                 entry.path()
             );
         }
-        // Root's could lend capabilities: so nobody else may come where it leaves them.
+        // Root's files can have capabilities, so root's folder is shared only if other users cannot
+        // reach it.
         fs::set_permissions(home.path(), fs::Permissions::from_mode(0o711)).unwrap();
         fs::set_permissions(home.work(), fs::Permissions::from_mode(0o700)).unwrap();
         home.run("touch shared");
@@ -530,7 +538,7 @@ fn no_program_lends_rights() {
     }
 }
 
-/// A kept world is listed and removed, whatever lies in it: also a tree too deep for any path.
+/// A saved world can be listed and removed even if it contains a tree deeper than the longest path.
 #[test]
 fn a_kept_world_can_be_removed() {
     for who in everybody() {
@@ -546,7 +554,7 @@ fn a_kept_world_can_be_removed() {
     }
 }
 
-/// `lab test` killed with -9 leaves nothing: its world ends with it.
+/// Killing `lab test` with SIGKILL also ends its world.
 #[test]
 fn a_killed_lab_test_leaves_nothing() {
     for who in everybody() {
@@ -565,7 +573,7 @@ fn a_killed_lab_test_leaves_nothing() {
     }
 }
 
-/// A file of hostile depth is refused at once, and so is a world of three thousand million nodes.
+/// A lab file with extreme nesting, or with three billion nodes, is refused at once.
 #[test]
 fn hostile_labs_are_refused() {
     let home = Home::of(Who::User);
@@ -583,9 +591,9 @@ fn hostile_labs_are_refused() {
     }
 }
 
-/// Whatever can be written inside is the world's: no file that is made in any folder there appears on the machine.
+/// No file created in any writable folder of a world appears on the host.
 #[test]
-fn what_is_made_inside_stays_there() {
+fn files_created_inside_stay_inside() {
     for who in everybody() {
         let home = Home::of(who);
         let name = format!("breach-{}", std::process::id());
@@ -603,8 +611,8 @@ fn what_is_made_inside_stays_there() {
     }
 }
 
-/// On many machines something is mounted below /var or /etc, and an ordinary user cannot look below that. A world opens all the same,
-/// with what is there.
+/// Many hosts have mounts below /var or /etc, which an ordinary user cannot overlay. A world must
+/// still open and show those files.
 #[test]
 fn mounts_below_var_and_etc() {
     let home = Home::of(Who::User);
@@ -617,7 +625,7 @@ fn mounts_below_var_and_etc() {
     assert_eq!(out(&output), "seen\nseen\n/var/log/seen\nok\n", "{}", err(&output));
 }
 
-/// A program that ends without a word to the terminal leaves no mouse reports and no hidden cursor behind.
+/// Mouse reporting and the hidden cursor are reset even if the program did not reset them.
 #[test]
 fn the_terminal_is_given_back() {
     let home = Home::of(Who::User);
@@ -634,9 +642,10 @@ fn the_terminal_is_given_back() {
     assert!(after.contains("\x1b[?25h") && after.contains(";1000;"), "{after:?}");
 }
 
-/// What a world changes of /etc and /var is kept, or else that is said; and its owner can remove it all by hand.
+/// Changes to /etc and /var are saved, or else `run` warns. The owner can remove the saved files
+/// with `rm -rf`.
 #[test]
-fn what_is_kept_of_etc() {
+fn changes_to_etc_are_saved_or_reported() {
     let home = Home::of(Who::User);
     let program = home.terrarium(["run"]).get_program().to_owned();
     let script = "cd ..; mkdir -p l u w state; [ -z \"$1\" ] || mount -t overlay x -o lowerdir=l,upperdir=u,workdir=w,userxattr state; \
@@ -658,9 +667,10 @@ fn what_is_kept_of_etc() {
     }
 }
 
-/// Where namespaces are refused that is the one cause, with one mend; what follows from it is not blamed as well.
+/// If namespaces are refused, `doctor` reports that single cause and its fix, not all of its
+/// consequences.
 #[test]
-fn one_cause_one_mend() {
+fn doctor_reports_only_the_root_cause() {
     let home = Home::of(Who::User);
     let program = home.terrarium(["doctor"]).get_program().to_owned();
     let script = "echo 0 > /proc/sys/user/max_user_namespaces; exec \"$0\" doctor";
