@@ -53,6 +53,8 @@ pub(super) fn write_configuration(server: &str) -> Result<()> {
     write("/etc/hosts", &machines::hosts_file())?;
     write("/etc/hostname", &format!("{server}\n"))?;
     write("/etc/fstab", "# <file system> <mount point> <type> <options> <dump> <pass>\n")?;
+    // The GlusterFS quick start copies this file. The user may have removed its directory.
+    let _ = write("/var/log/messages", &format!("{server} terrarium: server created\n"));
     // The host's /etc/profile resets PATH.
     let profile = format!("PATH={}:$PATH\n", shims::BIN);
     let bashrc = include_str!("../../assets/world.bashrc");

@@ -38,7 +38,7 @@ firewalls() {
     iptables -P INPUT DROP
     is_silent server2 server1
     reaches server1 server2
-    iptables -P INPUT ACCEPT
+    service iptables stop
     prints 'only the filter table' iptables -t nat -L
     prints 'needs a protocol' iptables -A INPUT --dport 1 -j DROP
 

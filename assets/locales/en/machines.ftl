@@ -21,6 +21,7 @@ system-not-on-host = { $program } is not installed on the host; install it there
 system-not-a-server = this command works only on a server of a world
 system-cannot-write = cannot write { $path }: { $reason }
 system-no-module = cannot load { $name }: a world cannot load kernel modules, and the labs do not need any
+system-no-selinux = nothing was changed: servers in a world have no SELinux policy
 system-no-repositories = No repository was added: a world has no internet access, and the packages for the labs are built in.
 hostnamectl-usage = usage: hostnamectl [set-hostname NAME]; NAME has at most 64 letters, digits, dots and hyphens
 getfattr-pattern = unsupported pattern { $pattern }; use part of a name, or `^` and the start of a name
@@ -70,6 +71,7 @@ disk-not-in-fstab = /dev/sdb1 is not in /etc/fstab; name a mount point too
 disk-not-formatted = /dev/sdb1 has no file system; create one with `mkfs.xfs /dev/sdb1`
 disk-wrong-type = wrong fs type: /dev/sdb1 contains { $type }, not { $asked }
 disk-no-mount-point = { $path }: mount point does not exist; create it with `mkdir -p`
+disk-no-lvm = LVM is not supported, because the disk is simulated; format it directly with `mkfs.xfs /dev/sdb1`
 disk-no-loop-devices = a world has no loop devices; use the spare disk instead: `mkfs.xfs /dev/sdb1`, then `mount /dev/sdb1 DIR`
 
 firewall-unsupported = `{ $option }` is not supported or lacks a value; a rule can match addresses, interfaces, protocols, ports and connection states

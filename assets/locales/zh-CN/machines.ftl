@@ -21,6 +21,7 @@ system-not-on-host = 宿主机上没有安装 { $program }；请在 Terrarium �
 system-not-a-server = 此命令只能在世界中的服务器上使用
 system-cannot-write = 无法写入 { $path }：{ $reason }
 system-no-module = 无法加载 { $name }：世界中不能加载内核模块，实验也不需要
+system-no-selinux = 未做更改：世界中的服务器没有 SELinux 策略
 system-no-repositories = 未添加软件源：世界无法访问互联网，实验所需的软件包已经内置。
 hostnamectl-usage = 用法：hostnamectl [set-hostname 名称]；名称最多 64 个字符，可含字母、数字、点和连字符
 getfattr-pattern = 不支持模式 { $pattern }；请使用名称的一部分，或 `^` 加名称的开头
@@ -70,6 +71,7 @@ disk-not-in-fstab = /etc/fstab 中没有 /dev/sdb1；请同时给出挂载点
 disk-not-formatted = /dev/sdb1 上没有文件系统；请用 `mkfs.xfs /dev/sdb1` 创建
 disk-wrong-type = 文件系统类型错误：/dev/sdb1 上是 { $type }，不是 { $asked }
 disk-no-mount-point = { $path }：挂载点不存在；请用 `mkdir -p` 创建
+disk-no-lvm = 磁盘是模拟的，因此不支持 LVM；请直接用 `mkfs.xfs /dev/sdb1` 格式化
 disk-no-loop-devices = 世界中没有 loop 设备；请改用备用磁盘：先执行 `mkfs.xfs /dev/sdb1`，再执行 `mount /dev/sdb1 目录`
 
 firewall-unsupported = 不支持 `{ $option }`，或它缺少参数值；规则可以匹配地址、网卡、协议、端口和连接状态

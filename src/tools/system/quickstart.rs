@@ -1,4 +1,4 @@
-//! Small commands from installation guides: kernel modules, repositories, host names and editors.
+//! Small commands from installation guides: modules, repositories, SELinux, host names and editors.
 
 use std::ffi::OsString;
 use std::io::IsTerminal;
@@ -31,6 +31,16 @@ pub fn lsmod(_: &[OsString]) -> ExitCode {
 /// `add-apt-repository`.
 pub fn repository(_: &[OsString]) -> ExitCode {
     say(&format!("{}\n", Message::new("system-no-repositories")));
+    ExitCode::SUCCESS
+}
+
+/// `getenforce`, `sestatus`, `setenforce` and `setsebool`. Servers have no SELinux policy.
+pub(super) fn selinux(_: &[OsString]) -> ExitCode {
+    match super::own_name().to_str() {
+        Some("getenforce") => say("Disabled\n"),
+        Some("sestatus") => say("SELinux status:                 disabled\n"),
+        _ => warn(Message::new("system-no-selinux")),
+    }
     ExitCode::SUCCESS
 }
 

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use super::firewall::firewalld;
+use super::firewall::{firewalld, iptables};
 use super::wrapper::{self, fail, warn, words};
 use super::{power, say};
 use crate::i18n::Message;
@@ -30,21 +30,28 @@ enum Unit {
     /// The brick processes. As in GlusterFS, the unit stops them, but only glusterd starts them.
     Bricks,
     Firewalld,
+    /// Stopping this unit clears the rules of `iptables`. It is active while there are any.
+    Iptables,
     /// A service whose function a world provides without a process, so it cannot be stopped.
     BuiltIn,
 }
 
-/// The units by name. The first name of each unit is its main one.
+/// The units by name.
 const UNITS: &[(&str, Unit)] = &[
     ("glusterd", Unit::Glusterd),
     ("glusterfs-server", Unit::Glusterd),
     ("glusterfsd", Unit::Bricks),
     ("firewalld", Unit::Firewalld),
+    ("iptables", Unit::Iptables),
     ("lxc", Unit::BuiltIn),
     ("lxc-net", Unit::BuiltIn),
     ("lxcfs", Unit::BuiltIn),
     ("ssh", Unit::BuiltIn),
     ("sshd", Unit::BuiltIn),
+    // All servers use the same clock.
+    ("chronyd", Unit::BuiltIn),
+    ("ntpd", Unit::BuiltIn),
+    ("ntp", Unit::BuiltIn),
 ];
 
 /// `systemctl VERB UNIT…`.
@@ -168,7 +175,7 @@ impl Unit {
                 let own = server_processes::namespace_of(std::process::id().cast_signed());
                 ("glusterfsd", own.map(|own| server_processes::members(&own)).unwrap_or_default())
             }
-            Self::Firewalld | Self::BuiltIn => return Vec::new(),
+            Self::Firewalld | Self::Iptables | Self::BuiltIn => return Vec::new(),
         };
         let name = |pid: &i32| fs::read_to_string(format!("/proc/{pid}/comm")).unwrap_or_default();
         pids.retain(|pid| name(pid).trim_end() == program);
@@ -179,6 +186,7 @@ impl Unit {
         match self {
             Self::Glusterd | Self::Bricks => !self.pids().is_empty(),
             Self::Firewalld => firewalld::is_running(),
+            Self::Iptables => iptables::has_rules(),
             Self::BuiltIn => true,
         }
     }
@@ -194,7 +202,7 @@ impl Unit {
             }
             Self::Bricks => warn(Message::new("systemctl-bricks-start")),
             Self::Firewalld => firewalld::set_running(true)?,
-            Self::Glusterd | Self::BuiltIn => {}
+            Self::Glusterd | Self::Iptables | Self::BuiltIn => {}
         }
         Ok(())
     }
@@ -202,6 +210,7 @@ impl Unit {
     fn stop(self) -> Result<(), Message> {
         match self {
             Self::Firewalld => return firewalld::set_running(false),
+            Self::Iptables => return iptables::clear(),
             Self::BuiltIn => warn(Message::new("systemctl-built-in")),
             Self::Glusterd | Self::Bricks => {}
         }

@@ -99,6 +99,11 @@ pub(in crate::tools::system) fn partition(args: &[OsString]) -> ExitCode {
     ExitCode::SUCCESS
 }
 
+/// `pvcreate`, `vgcreate` and `lvcreate`, which need a real block device.
+pub(in crate::tools::system) fn lvm(_: &[OsString]) -> ExitCode {
+    fail(Message::new("disk-no-lvm"), 5)
+}
+
 /// `lsblk`. The host's program would list the host's disks, which a world cannot use.
 pub(in crate::tools::system) fn lsblk(args: &[OsString]) -> ExitCode {
     let words = words(args);

@@ -203,7 +203,7 @@ fn describe(current: &Settings, zone: &str, option: &str) -> Option<String> {
         "help" => Message::new("firewalld-usage").to_string(),
         "state" => "running".into(),
         "get-zones" => ZONES.into(),
-        "get-default-zone" => DEFAULT_ZONE.into(),
+        "get-default-zone" | "get-zone-of-interface" => DEFAULT_ZONE.into(),
         "get-active-zones" => format!("{DEFAULT_ZONE}\n  interfaces: eth0"),
         "list-all" => {
             let target = match zone {

@@ -195,6 +195,20 @@ fn list(table: &Table, selected: std::ops::Range<usize>, line_numbers: bool) -> 
     selected.map(chain).collect::<Vec<_>>().join("\n")
 }
 
+/// Returns true if any chain has a rule or a policy other than ACCEPT.
+pub(in crate::tools::system) fn has_rules() -> bool {
+    let table: Table = settings::load(FILE).ok().flatten().unwrap_or_default();
+    table.chains.iter().any(|chain| !chain.rules.is_empty() || chain.policy != Verdict::Accept)
+}
+
+/// Removes all rules and resets the policies.
+pub(in crate::tools::system) fn clear() -> Result<(), Message> {
+    if has_rules() {
+        nftables::replace("iptables", &Chains::default())?;
+    }
+    settings::save(FILE, &Table::default())
+}
+
 /// `iptables-save`.
 pub(in crate::tools::system) fn save(_: &[OsString]) -> ExitCode {
     let table: Table = match settings::load(FILE) {
