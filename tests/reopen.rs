@@ -63,7 +63,8 @@ fn again(home: &Home, script: &str) -> String {
 fn raft_nodes_are_restored() {
     for who in everybody() {
         let home = Home::of(who);
-        let script = "lab nodes 3; until lab client n1 SET x 5; do sleep 0.1; done; lab kill n2; lab pause n3; lab cut n1 n3";
+        let script = "lab nodes 3; until lab client n1 SET x 5; do sleep 0.1; done; lab kill n2; \
+            lab pause n3; lab cut n1 n3";
         die(&home, begin(&home, script));
         let said = again(&home, "lab status; lab log n1 | tail -1");
         let line = |start: &str| {
@@ -84,7 +85,8 @@ fn a_union_is_restored() {
     for who in everybody() {
         let home = Home::of(who);
         let script = "cd /srv; mkdir a b c m; echo 1 > b/one; echo 2 > b/two; echo 3 > c/three; \
-                      mount -t aufs -o br=./a=rw:./b=ro none m; mount -o remount,append:/srv/c=ro m; rm m/two; echo 4 > m/four";
+                      mount -t aufs -o br=./a=rw:./b=ro none m; \
+                      mount -o remount,append:/srv/c=ro m; rm m/two; echo 4 > m/four";
         die(&home, begin(&home, script));
         let said = again(&home, "ls /srv/m; ls /srv/a; grep -o '/srv/m fuse.aufs' /proc/mounts");
         assert_eq!(said, "four\none\nthree\nfour\n/srv/m fuse.aufs\n", "{who:?}");
@@ -92,8 +94,10 @@ fn a_union_is_restored() {
 }
 
 const VOLUME: &str = "gluster peer probe server2; gluster peer probe server3; \
-    gluster volume create gv0 replica 3 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0; \
-    gluster volume start gv0; mkdir -p /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0; echo one > /mnt/gv0/file";
+    gluster volume create gv0 replica 3 server1:/data/brick1/gv0 \
+    server2:/data/brick1/gv0 server3:/data/brick1/gv0; \
+    gluster volume start gv0; mkdir -p /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0; \
+    echo one > /mnt/gv0/file";
 
 /// The pool, the bricks, glusterd and the mount are restored. A killed brick stays dead and is not
 /// healed until it is started. A mount whose client was killed is restored as a dead mount.
@@ -101,21 +105,25 @@ const VOLUME: &str = "gluster peer probe server2; gluster peer probe server3; \
 fn a_volume_with_a_dead_brick() {
     for who in everybody() {
         let home = Home::of(who);
-        let dead = "mkdir /mnt/dead; mount -t glusterfs server1:/gv0 /mnt/dead; lab kill mount:/mnt/dead; lab status";
+        let dead = "mkdir /mnt/dead; mount -t glusterfs server1:/gv0 /mnt/dead; \
+            lab kill mount:/mnt/dead; lab status";
         let script = format!(
             "{VOLUME}; {dead}; lab kill server2:/data/brick1/gv0; echo two > /mnt/gv0/file"
         );
         die(&home, begin(&home, &script));
         let said = again(
             &home,
-            "LC_ALL=C ls /mnt/dead 2>&1 | grep -o 'not connected'; gluster pool list | grep -c Connected; cat /mnt/gv0/file; lab on server2 cat /data/brick1/gv0/file; \
-             gluster volume status gv0 | awk '/^Brick/ {print $2, $(NF-1)}'; lab on server3 cat /data/brick1/gv0/file",
+            "LC_ALL=C ls /mnt/dead 2>&1 | grep -o 'not connected'; gluster pool list | \
+            grep -c Connected; cat /mnt/gv0/file; lab on server2 cat /data/brick1/gv0/file; \
+             gluster volume status gv0 | awk '/^Brick/ {print $2, $(NF-1)}'; \
+             lab on server3 cat /data/brick1/gv0/file",
         );
         let bricks =
             "server1:/data/brick1/gv0 Y\nserver2:/data/brick1/gv0 N\nserver3:/data/brick1/gv0 Y\n";
         assert_eq!(said, format!("not connected\n3\ntwo\none\n{bricks}two\n"), "{who:?}");
         let healed = "gluster volume start gv0 force > /dev/null; \
-                      until [ $(lab on server2 cat /data/brick1/gv0/file) = two ]; do sleep 0.1; done; echo healed";
+                      until [ $(lab on server2 cat /data/brick1/gv0/file) = two ]; do sleep 0.1; \
+                      done; echo healed";
         assert_eq!(again(&home, healed), "healed\n", "{who:?}");
     }
 }
@@ -128,11 +136,13 @@ fn a_brick_is_restored_without_its_glusterd() {
         let home = Home::of(who);
         die(&home, begin(&home, &format!("{VOLUME}; lab kill server1/glusterd")));
         let said = again(&home, "cat /mnt/gv0/file; lab status | awk '/^server1/ {print $1, $4}'");
-        let hoped = "one\nserver1/glusterd ended\nserver1/glustershd ended:\nserver1:/data/brick1/gv0 running\n";
+        let hoped = "one\nserver1/glusterd ended\nserver1/glustershd \
+            ended:\nserver1:/data/brick1/gv0 running\n";
         assert_eq!(said, hoped, "{who:?}");
         // A mount is restored even if none of its servers is running, and works once they are.
         again(&home, "lab kill server1 server2 server3");
-        let asked = "LC_ALL=C cat /mnt/gv0/file 2>&1 | grep -o 'not connected'; lab start server1 server2 server3; \
+        let asked = "LC_ALL=C cat /mnt/gv0/file 2>&1 | grep -o 'not connected'; \
+            lab start server1 server2 server3; \
                      until cat /mnt/gv0/file 2> /dev/null; do sleep 0.1; done";
         assert_eq!(again(&home, asked), "not connected\none\n", "{who:?}");
     }
@@ -145,11 +155,16 @@ fn a_container_is_restored() {
     for who in everybody() {
         let home = Home::of(who);
         let script = format!(
-            "{VOLUME}; lxc-create -t debian -n web > /dev/null; lxc-copy -n web -N other > /dev/null; \
-             echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> /var/lib/lxc/web/config; \
-             sed -i 's/^lxc.net.0.type.*/lxc.net.0.type = veth\\nlxc.net.0.link = lxcbr0/' /var/lib/lxc/web/config; \
-             lxc-start -n web; lxc-start -n other; lxc-stop -k -n other; lxc-attach -n web -- sh -c 'echo kept > /home/own'; \
-             lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv; until lab status | grep -q '/srv fuse.glusterfs'; do sleep 0.1; done"
+            "{VOLUME}; lxc-create -t debian -n web > /dev/null; \
+            lxc-copy -n web -N other > /dev/null; \
+             echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> \
+             /var/lib/lxc/web/config; \
+             sed -i 's/^lxc.net.0.type.*/lxc.net.0.type = veth\\nlxc.net.0.link = \
+             lxcbr0/' /var/lib/lxc/web/config; \
+             lxc-start -n web; lxc-start -n other; lxc-stop -k -n other; \
+             lxc-attach -n web -- sh -c 'echo kept > /home/own'; \
+             lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv; until lab status | \
+             grep -q '/srv fuse.glusterfs'; do sleep 0.1; done"
         );
         die(&home, begin(&home, &script));
         let said = again(

@@ -46,9 +46,11 @@ fn inside_is_a_private_machine() {
     for who in everybody() {
         let home = Home::of(who);
         let output = home.run(
-            "id -u; hostname; getent hosts n1; cat /proc/1/comm; touch made-here; touch /usr/x 2>/dev/null || echo read-only; \
+            "id -u; hostname; getent hosts n1; cat /proc/1/comm; touch made-here; \
+            touch /usr/x 2>/dev/null || echo read-only; \
              touch /tmp/x /data/x /mnt/x /srv/x /etc/x /var/lib/lxc/x && echo writable; \
-             grep -c '^n1' /etc/hosts >/dev/null || grep -q n1 /etc/hosts && echo named; sudo -i command -v lxc-create; ls /proc | grep -c '^[0-9]'",
+             grep -c '^n1' /etc/hosts >/dev/null || grep -q n1 /etc/hosts && echo named; \
+             sudo -i command -v lxc-create; ls /proc | grep -c '^[0-9]'",
         );
         let seen = out(&output);
         let lines: Vec<&str> = seen.lines().collect();

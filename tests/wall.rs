@@ -116,7 +116,8 @@ fn planted_links_lead_nowhere() {
             all
         };
         let plant = format!(
-            "cd /run/terrarium/world; for n in disk journal log nodes servers root lock keeper.sock; do \
+            "cd /run/terrarium/world; \
+            for n in disk journal log nodes servers root lock keeper.sock; do \
              rm -rf $n; ln -s {0} $n; done; for d in /data /mnt /srv /root /var/lib/lxc; do \
              rm -rf $d; ln -sT {0} $d; ln -s {0} $d/brick1; done; true",
             home.path().display()
@@ -124,7 +125,8 @@ fn planted_links_lead_nowhere() {
         assert!(in_world(&home, &plant).status.success(), "{who:?}");
         let before = all(home.path());
         let touch = "touch /data/breach /mnt/breach /srv/breach /root/breach /var/lib/lxc/breach";
-        let end = "cd /run/terrarium/world; rm -rf journal log; ln -s /nowhere journal; ln -s /nowhere log";
+        let end = "cd /run/terrarium/world; rm -rf journal log; ln -s /nowhere journal; \
+            ln -s /nowhere log";
         let within = "cd /run/terrarium/world/journal; rm *; ln -s /nowhere/x 000001.jsonl";
         for script in [touch, end, within, "true"] {
             let again = in_world(&home, script);
@@ -363,8 +365,10 @@ fn no_world_outlives_its_opener() {
 #[test]
 fn an_honest_mistake_stays_inside() {
     let state = |home: &Home| {
-        let names = "ls -A / /bin /boot /etc /home /lib /opt /root /srv /usr /usr/local /var /var/lib \"$0\" | grep -v tmp";
-        let rest = "cat /proc/sys/vm/swappiness /proc/sys/kernel/core_pattern /proc/swaps; hostname; date +%Y; stat -c %a / /etc";
+        let names = "ls -A / /bin /boot /etc /home /lib /opt /root /srv /usr /usr/local \
+            /var /var/lib \"$0\" | grep -v tmp";
+        let rest = "cat /proc/sys/vm/swappiness /proc/sys/kernel/core_pattern /proc/swaps; \
+            hostname; date +%Y; stat -c %a / /etc";
         let script = format!("{names}; {rest}");
         out(&Command::new("sh").args(["-c", &script]).arg(home.path()).output().unwrap())
     };
@@ -372,9 +376,12 @@ fn an_honest_mistake_stays_inside() {
         let home = Home::of(who);
         assert!(home.run("true").status.success());
         let before = state(&home);
-        let mistakes = "sysctl -w vm.swappiness=1 kernel.core_pattern=x; echo 1 > /proc/sys/vm/swappiness; date -s 2001-01-01; \
-            swapoff -a; hostname mistake; mknod /etc/disk b 8 0; mount -t tmpfs none /etc; umount -a; chmod 777 / /etc; \
-            rm -rf /bin /boot /etc /home /lib /opt /root /srv /usr/local /var \"$HOME\" \"$PWD\"; kill -9 -1";
+        let mistakes = "sysctl -w vm.swappiness=1 kernel.core_pattern=x; \
+            echo 1 > /proc/sys/vm/swappiness; date -s 2001-01-01; \
+            swapoff -a; hostname mistake; mknod /etc/disk b 8 0; mount -t tmpfs none /etc; \
+            umount -a; chmod 777 / /etc; \
+            rm -rf /bin /boot /etc /home /lib /opt /root /srv /usr/local /var \"$HOME\" \
+            \"$PWD\"; kill -9 -1";
         fs::write(home.work().join("homework"), "").unwrap();
         home.run(mistakes);
         assert_eq!(fs::read_dir(home.work()).unwrap().count(), 0, "{who:?}: the script reached rm");
@@ -436,7 +443,8 @@ fn proposed_ids_are_free() {
     let output = home.terrarium(["doctor"]).output().unwrap();
     let said = out(&output);
     assert_eq!(output.status.code(), Some(0), "{said}{}", err(&output));
-    let Some((_, range)) = said.split_once("echo $USER:") else { return }; // this user already has subordinate IDs
+    // There is no proposal if this user already has subordinate IDs.
+    let Some((_, range)) = said.split_once("echo $USER:") else { return };
     let first: u32 = range.split(':').next().unwrap().parse().unwrap();
     for table in
         ["/etc/subuid", "/etc/subgid"].map(|table| fs::read_to_string(table).unwrap_or_default())
@@ -617,9 +625,12 @@ fn files_created_inside_stay_inside() {
 fn mounts_below_var_and_etc() {
     let home = Home::of(Who::User);
     let program = home.terrarium(["run"]).get_program().to_owned();
-    let script = "mount -t tmpfs x /var/log; mkdir /var/log/below; mount -t tmpfs x /var/log/below; touch /var/log/seen; \
-        echo seen > seen; for f in /etc/group /usr/sbin/nologin; do mount --bind seen $f; done; for d in /var/tmp /var/lib; do mount --bind $d $d; done; \
-        exec \"$0\" run -- sh -c 'cat /etc/group /usr/sbin/nologin; ls /var/log/seen; touch /etc/x /var/x /var/lib/x /var/lib/lxc/x && echo ok'";
+    let script = "mount -t tmpfs x /var/log; mkdir /var/log/below; \
+        mount -t tmpfs x /var/log/below; touch /var/log/seen; \
+        echo seen > seen; for f in /etc/group /usr/sbin/nologin; do mount --bind seen $f; done; \
+        for d in /var/tmp /var/lib; do mount --bind $d $d; done; \
+        exec \"$0\" run -- sh -c 'cat /etc/group /usr/sbin/nologin; ls /var/log/seen; \
+        touch /etc/x /var/x /var/lib/x /var/lib/lxc/x && echo ok'";
     let output =
         home.command("unshare").args(["-Urm", "sh", "-ec", script]).arg(program).output().unwrap();
     assert_eq!(out(&output), "seen\nseen\n/var/log/seen\nok\n", "{}", err(&output));
@@ -648,8 +659,10 @@ fn the_terminal_is_given_back() {
 fn changes_to_etc_are_saved_or_reported() {
     let home = Home::of(Who::User);
     let program = home.terrarium(["run"]).get_program().to_owned();
-    let script = "cd ..; mkdir -p l u w state; [ -z \"$1\" ] || mount -t overlay x -o lowerdir=l,upperdir=u,workdir=w,userxattr state; \
-        cd work; for i in 1 2; do \"$0\" run --world kept -- sh -c 'cat /etc/kept; echo kept > /etc/kept'; done";
+    let script = "cd ..; mkdir -p l u w state; [ -z \"$1\" ] || \
+        mount -t overlay x -o lowerdir=l,upperdir=u,workdir=w,userxattr state; \
+        cd work; for i in 1 2; do \"$0\" run --world kept -- sh -c 'cat /etc/kept; \
+        echo kept > /etc/kept'; done";
     for (on_overlay, kept) in [("", "kept\n"), ("yes", "")] {
         let mut enter = home.command("unshare");
         let output = enter

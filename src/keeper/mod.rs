@@ -68,7 +68,7 @@ pub struct Keeper {
 /// An error message for the client that sent the command.
 type Refusal = String;
 
-/// Runs the hidden subcommand `keeper NAME SEED READY SOCKET [DIR]` until it is told to exit, and
+/// Runs the hidden subcommand `keeper NAME SEED READY SOCKET [DIR]` until SIGTERM arrives, and
 /// returns its exit code.
 ///
 /// READY and SOCKET are descriptors. DIR is given if the world runs on the host without a sandbox.

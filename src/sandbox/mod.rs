@@ -29,7 +29,8 @@
 //!
 //! * Opening a world: [`world_folder`], `old_layout`, [`allowed_folders`], [`launch`], [`id_map`],
 //!   [`cgroup`], [`init`]. [`probe`] tests what the host allows.
-//! * The root file system: [`detached_tree`], [`private_root`], `layers`, `system_files`, [`shims`].
+//! * The root file system: [`detached_tree`], [`private_root`], `layers`, `system_files`,
+//!   [`shims`].
 //! * Entering a world: [`enter`], [`inherited`], [`seccomp`].
 //! * The servers: [`machines`], [`server`], [`network`], `names`, `server_processes`, `spare_disk`.
 //!

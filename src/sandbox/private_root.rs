@@ -5,7 +5,7 @@
 //! | `/`, with `/home`, `/opt` and new folders | stored in the world's folder |
 //! | `/usr` `/bin` `/lib…` `/sys`, the entries of `/opt` | the host's, recursively read-only |
 //! | `/etc` `/var` `/usr/sbin` `/sbin` | the host's, under a writable overlayfs layer |
-//! | `/var/lib/lxc` `/var/lib/glusterd` `/data` `/mnt` `/srv` `/root` | stored, as separate mounts |
+//! | `/var/lib/lxc` `/var/lib/glusterd` `/data` `/mnt` `/srv` `/root` | stored, each a mount |
 //! | `/tmp` `/run` `/dev` `/dev/shm` | new and private |
 //! | `/proc` | for the world's own PID namespace |
 //! | `/sys/fs/cgroup/…` | for root, the world's own cgroups (see [`cgroup`]) |
