@@ -19,6 +19,7 @@ mod internal;
 mod labs;
 mod moment;
 mod node;
+mod raft;
 mod report;
 mod run;
 mod screen;
@@ -53,7 +54,9 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("course", report::course_verb, "join your course, which personalises the labs"),
     ("grade", grade::main, "grade submissions"),
     ("lab", labs::main, "list, create, lint and test labs"),
+    ("raft", raft::main, "write and test your own Raft node"),
     ("node", node::main, "run one Raft node manually"),
+    ("brick", tools::gluster::glusterfsd::brick, "run one brick of a volume manually"),
     ("completions", completions::main, "print the completion script for a shell"),
     ("man-pages", completions::man_pages, ""),
     ("screen", screen::main, ""),
