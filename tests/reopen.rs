@@ -135,10 +135,8 @@ fn a_brick_is_restored_without_its_glusterd() {
     for who in everybody() {
         let home = Home::of(who);
         die(&home, begin(&home, &format!("{VOLUME}; lab kill server1/glusterd")));
-        let said = again(&home, "cat /mnt/gv0/file; lab status | awk '/^server1/ {print $1, $4}'");
-        let hoped = "one\nserver1/glusterd ended\nserver1/glustershd \
-            ended:\nserver1:/data/brick1/gv0 running\n";
-        assert_eq!(said, hoped, "{who:?}");
+        let script = "cat /mnt/gv0/file; lab status | awk '/^server1.* running/ {print $1}'";
+        assert_eq!(again(&home, script), "one\nserver1:/data/brick1/gv0\n", "{who:?}");
         // A mount is restored even if none of its servers is running, and works once they are.
         again(&home, "lab kill server1 server2 server3");
         let asked = "LC_ALL=C cat /mnt/gv0/file 2>&1 | grep -o 'not connected'; \

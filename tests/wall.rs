@@ -540,7 +540,7 @@ fn no_setuid_program_can_be_left_behind() {
         // Root's files can have capabilities, so root's folder is shared only if other users cannot
         // reach it.
         fs::set_permissions(home.path(), fs::Permissions::from_mode(0o711)).unwrap();
-        fs::set_permissions(home.work(), fs::Permissions::from_mode(0o700)).unwrap();
+        fs::set_permissions(home.work(), fs::Permissions::from_mode(0o755)).unwrap();
         home.run("touch shared");
         assert_eq!(home.work().join("shared").exists(), who == Who::User, "{who:?}");
     }

@@ -120,9 +120,10 @@ impl World {
         });
         let own = self.container.containers.iter().filter_map(|(name, container)| {
             let branches = self.branches_below(container.room.as_ref()?);
-            let branch = &branches.iter().find(|branch| branch.permission == "rw")?.path;
+            let in_union = branches.iter().find(|branch| branch.permission == "rw");
+            let branch = in_union.map(|branch| &*branch.path).or(container.writable_layer())?;
             let root = root(&format!("container:{name}"))?;
-            Some(Place::Own(name.clone(), branch.clone(), below(&root, branch)))
+            Some(Place::Own(name.clone(), branch.into(), below(&root, branch)))
         });
         bricks.chain(unions).chain(own).chain([Place::Home("/".into())]).collect()
     }

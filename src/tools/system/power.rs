@@ -1,9 +1,9 @@
 //! `shutdown`, `poweroff`, `halt` and `reboot` for a server, and the steps of its boot.
 
 use std::ffi::OsString;
-use std::process::ExitCode;
+use std::process::{self, ExitCode};
 
-use super::wrapper::{fail, warn, words};
+use super::wrapper::{fail, run, warn, words};
 use super::{disk, firewall, say};
 use crate::i18n::Message;
 use crate::sandbox::{machines, server, spare_disk};
@@ -72,7 +72,8 @@ fn power_cycle(restart: bool) -> Result<(), Box<dyn std::error::Error>> {
 ///
 /// * `local`, before glusterd starts: mounts the spare disk if fstab lists it, and loads the
 ///   firewall's permanent rules.
-/// * `network`, after glusterd has started: mounts the rest of fstab.
+/// * `network`, after glusterd has started: mounts the rest of fstab, and starts the containers
+///   that have `lxc.start.auto = 1`.
 /// * `resume`, when a saved world is reopened: mounts the spare disk where it was before.
 pub(super) fn boot(args: &[OsString]) -> ExitCode {
     match args.first().and_then(|step| step.to_str()) {
@@ -81,7 +82,10 @@ pub(super) fn boot(args: &[OsString]) -> ExitCode {
             let code = disk::mount::mount_spare_disk_from_fstab();
             spare_disk::record_mount_point().map_or_else(|error| fail(error, 1), |()| code.into())
         }
-        Some("network") => disk::mount::mount_rest_of_fstab(&["-a".into()]).into(),
+        Some("network") => {
+            let code = disk::mount::mount_rest_of_fstab(&["-a".into()]);
+            code.max(run(&mut process::Command::new("lxc-autostart"))).into()
+        }
         Some("resume") => {
             firewall::load_permanent_rules();
             spare_disk::restore().map_or_else(|error| fail(error, 1), |()| ExitCode::SUCCESS)
