@@ -24,8 +24,13 @@ pub(crate) const OTHER_SERVERS: &str = "/run/terrarium/layers";
 const WRITABLE: &[&str] =
     &["var/lib/lxc", "var/lib/glusterd", "var/log/glusterfs", "var/cache", "var/spool"];
 /// Further such directories, which are created only if the host has them.
-const WRITABLE_IF_PRESENT: &[&str] =
-    &["etc/apt/sources.list.d", "etc/apt/trusted.gpg.d", "etc/yum.repos.d", "etc/systemd/system"];
+const WRITABLE_IF_PRESENT: &[&str] = &[
+    "etc/default",
+    "etc/apt/sources.list.d",
+    "etc/apt/trusted.gpg.d",
+    "etc/yum.repos.d",
+    "etc/systemd/system",
+];
 /// A tmpfs that holds the layers while they are built. No path leads to it afterwards.
 const SCRATCH: &str = ".layers";
 /// Where the layers saved in the world's folder are mounted meanwhile.
