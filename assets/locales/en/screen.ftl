@@ -154,16 +154,16 @@ fop-LOOKUP = lookup
 way-write = write(2): { $size } bytes
 way-make = { $call }
 way-fuse = sent through /dev/fuse
-way-buffered = buffered; the program continues
+way-buffered = buffered; write(2) returns
 way-sends = passes on { $size } bytes
-way-cached = the file is on { $subvolume }
+way-cached = on { $subvolume }
 way-hashed = { $hash }: { $subvolume }
 way-entrylk = locks the name
 way-inodelk = locks the file
-way-pre-op = marks pending, sends to { $count } of { $of }
+way-pre-op = marks, sends to { $count } of { $of }
 way-copies = sends to { $count } of { $of } copies
 way-done = written to all copies
-way-missed = records that { $who } missed it
+way-missed = notes that { $who } missed it
 way-too-few = failed: too few copies
 way-refused = failed on all copies
 way-post-op = clears the mark, unlocks
@@ -501,7 +501,7 @@ say-counts = { $entry } is stored on a majority.
 say-older = { $older } is not committed yet.
 say-older-why = { $older } is from an earlier term, so a majority is not enough.
 say-committed = All entries in its log are committed.
-say-commit = An entry from term { $term } commits once { $need } nodes have confirmed it.
+say-commit = A term { $term } entry commits once { $need } nodes confirm it.
 say-behind = { $peer } is missing entries, and { $leader } is sending them.
 say-held = { $held ->
     [one] 1 message is held. Deliver it:
@@ -523,7 +523,7 @@ sign-ask = a vote request
 sign-lost = lost on a cut link
 sign-yes = granted, or stored
 sign-no = refused
-sign-held = held for lab deliver
+sign-held = a held message
 sign-empty = A log is a list of commands. Each cell shows the term of one entry.
 sign-lit = Bright is settled; dim is not. A partition splits the background.
 
@@ -543,8 +543,10 @@ screen-empty-journal = this folder does not contain a journal; use the `journal`
 settings-unusable = warning: language and theme are not being loaded or saved: { $why }
 
 # Hints after a failed shell command
-full-width-character = This command contains { $found } ({ $code }), which the shell does not treat as { $ascii }. Switch your input method to English and type { $ascii } instead.
-full-width-space = This command contains a full-width or non-breaking space ({ $code }), which does not separate words in the shell. Replace it with an ordinary space.
+full-width-character = This command contains { $found } ({ $code }), which the shell does not treat as { $ascii }.
+    Switch your input method to English and type { $ascii } instead.
+full-width-space = This command contains a full-width or non-breaking space ({ $code }).
+    The shell does not split words there: replace it with an ordinary space.
 # The timeline and the union diagram
 timeline-title = History
 timeline-earlier = +{ $n } earlier
@@ -568,7 +570,7 @@ playground-confirm-reset = reset the playground and delete all its data
 playground-setup-failed = The playground was not set up completely ({ $why }). Press Esc x to reset it.
 playground-raft-brief = Try `lab client n1 SET x 5`, `lab kill n1` or `lab cut n1,n2 n3,n4,n5`. Run `lab speed 0.04` to watch each message.
 playground-union-brief = Try `echo more >> /mnt/union/notes` or `rm /mnt/union/readme`. The branches (the directories that are merged) are in /srv.
-playground-volume-brief = Try `lab kill server2`, then `echo hi > /mnt/gv0/new`, then `lab start server2`.
+playground-volume-brief = Try `lab kill server2`, then `echo hi > /mnt/gv0/new`, then `lab start server2` to watch the volume heal.
 playground-container-brief = Try `lxc-ls -f`, `lxc-start -n NAME` or `lxc-attach -n NAME`.
 playground-keys = Tab switches diagrams. Esc x resets the playground. `lab help` lists all commands.
 playground-raft =

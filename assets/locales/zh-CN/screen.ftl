@@ -138,11 +138,11 @@ way-make = { $call }
 way-fuse = 经 /dev/fuse 交给客户端
 way-buffered = 已缓冲，程序继续运行
 way-sends = 向下传递 { $size } 字节
-way-cached = 文件位于 { $subvolume }
+way-cached = 位于 { $subvolume }
 way-hashed = { $hash }：{ $subvolume }
 way-entrylk = 给名字加锁
 way-inodelk = 给文件加锁
-way-pre-op = 标记为待完成，发往 { $count }/{ $of } 个副本
+way-pre-op = 先标记，发往 { $count }/{ $of } 个副本
 way-copies = 发往 { $count }/{ $of } 个副本
 way-done = 所有副本均已写入
 way-missed = 已记录 { $who } 未写入
@@ -522,7 +522,7 @@ sign-ask = 投票请求
 sign-lost = 链路断开，消息丢失
 sign-yes = 同意，或已写入
 sign-no = 拒绝
-sign-held = 已扣留，等待放行
+sign-held = 被扣留的消息
 sign-empty = 日志是按顺序排列的命令；每一格显示一个条目所属的 term。
 sign-lit = 亮色表示已确定，暗色表示未确定。网络分区时，背景也随之分开。
 # Starting the screen
@@ -532,8 +532,10 @@ screen-empty-journal = 该目录中没有事件日志；请指定某个世界的
 settings-unusable = 警告：无法读取或保存语言和配色设置：{ $why }
 
 # Hints after a failed shell command
-full-width-character = 命令中含有全角字符 { $found }（{ $code }），shell 不会把它当作 { $ascii }。请切换到英文输入法，改为输入 { $ascii }。
-full-width-space = 命令中含有全角空格或不换行空格（{ $code }），shell 不会用它分隔参数。请改用半角空格。
+full-width-character = 命令中含有全角字符 { $found }（{ $code }），shell 不会把它当作 { $ascii }。
+    请切换到英文输入法，改为输入 { $ascii }。
+full-width-space = 命令中含有全角空格或不换行空格（{ $code }）。
+    shell 不会用它分隔参数，请改用半角空格。
 # The timeline and the union diagram
 timeline-title = 历史
 timeline-earlier = 更早 { $n } 段
@@ -554,7 +556,7 @@ playground-confirm-reset = 重置自由实验，并删除其中的全部数据
 playground-setup-failed = 自由实验的环境没有完全准备好（{ $why }）。可按 Esc x 重置。
 playground-raft-brief = 可以试试 `lab client n1 SET x 5`、`lab kill n1` 或 `lab cut n1,n2 n3,n4,n5`。运行 `lab speed 0.04` 可以看清每条消息。
 playground-union-brief = 可以试试 `echo more >> /mnt/union/notes` 或 `rm /mnt/union/readme`。各分支（被合并的目录）位于 /srv。
-playground-volume-brief = 可以依次试试 `lab kill server2`、`echo hi > /mnt/gv0/new` 和 `lab start server2`。
+playground-volume-brief = 依次运行 `lab kill server2`、`echo hi > /mnt/gv0/new` 和 `lab start server2`，观察卷的修复过程。
 playground-container-brief = 可以试试 `lxc-ls -f`、`lxc-start -n 名称` 或 `lxc-attach -n 名称`。
 playground-keys = Tab 切换图；Esc x 重置自由实验；`lab help` 列出所有命令。
 playground-raft =

@@ -118,7 +118,8 @@ impl Filesystem for Fs {
     }
 
     fn getattr(&self, _req: &Request, ino: INodeNo, _fh: Option<FileHandle>, reply: ReplyAttr) {
-        self.attributes(reply, self.stat(ino));
+        let ttl = if self.0.virtual_files.contains(ino) { Ttl::default() } else { self.0.ttl() };
+        answer!(reply, self.stat(ino), attr => reply.attr(&ttl.attribute, &attr));
     }
 
     fn setattr(
@@ -322,7 +323,7 @@ impl Filesystem for Fs {
         reply: ReplyLock,
     ) {
         let request = self.lock_request(ino, fh, owner, (start, end, kind, pid));
-        match request.and_then(|request| self.test_lock(request)) {
+        match request.and_then(|request| self.0.test_lock(request)) {
             Ok(Some(lock)) => {
                 let kind = if lock.exclusive { libc::F_WRLCK } else { libc::F_RDLCK };
                 reply.locked(lock.start, lock.end, kind, lock.pid);
@@ -346,7 +347,7 @@ impl Filesystem for Fs {
         reply: ReplyEmpty,
     ) {
         let request = self.lock_request(ino, fh, owner, (start, end, kind, pid));
-        answer!(reply, request, request => self.set_lock(request, sleep.then(|| req.pid()), reply));
+        answer!(reply, request, request => self.0.set_lock(request, sleep.then(|| req.pid()), reply));
     }
 
     fn release(
@@ -425,7 +426,7 @@ impl Filesystem for Fs {
     }
 
     fn statfs(&self, _req: &Request, _ino: INodeNo, reply: ReplyStatfs) {
-        answer!(reply, self.0.session.files.room(), r => {
+        answer!(reply, self.0.session.files.disk_usage(), r => {
             let block = u32::try_from(r.block).unwrap_or(4096);
             reply.statfs(r.blocks, r.free, r.available, r.files, r.files_free, block, 255, block);
         });
