@@ -19,7 +19,7 @@ use crate::world::wire::{self, Envelope};
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(super) enum Input {
-    Message(Envelope, Packet),
+    Message(Box<Envelope>, Packet),
     /// A client's request, and where the body of the reply goes.
     Request(Value, oneshot::Sender<Value>),
     Question(Question),
@@ -51,7 +51,7 @@ async fn serve_peer(stream: TcpStream, inbox: Sender<Input>) -> Option<()> {
     loop {
         let envelope: Envelope = wire::decode(&frames.next().await?.ok()?).ok()?;
         let packet = serde_json::from_slice(&envelope.body).ok()?;
-        inbox.send(Input::Message(envelope, packet)).ok()?;
+        inbox.send(Input::Message(Box::new(envelope), packet)).ok()?;
     }
 }
 

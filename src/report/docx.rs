@@ -239,7 +239,8 @@ fn heading(level: usize, text: &str, remark: &str) -> Paragraph {
 
 fn span(span: &Span) -> Run {
     let mut run = run(&span.text);
-    let styles: [(bool, fn(Run) -> Run); 4] = [
+    type Style = fn(Run) -> Run;
+    let styles: [(bool, Style); 4] = [
         (span.style.bold, Run::bold),
         (span.style.italic, Run::italic),
         (span.style.struck, Run::strike),

@@ -146,7 +146,8 @@ fn the_status_describes_a_running_container() {
          for i in $(seq 1000); do has 'sleep1000' && has '\"branch\"' && break; sleep 0.05; done
          lab status --json",
     );
-    let status: serde_json::Value = serde_json::from_str(&out(&output)).expect(&err(&output));
+    let status: serde_json::Value =
+        serde_json::from_str(&out(&output)).unwrap_or_else(|_| panic!("{}", err(&output)));
     let (base, thin) = (&status["containers"][0], &status["containers"][1]);
     assert_eq!((&base["template"], &base["starts"]), (&"busybox".into(), &2.into()), "{base}");
     assert_eq!(base["rootfs"], "/var/lib/lxc/base/rootfs");

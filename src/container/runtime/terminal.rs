@@ -85,7 +85,7 @@ impl Relay {
                 return Ok(());
             }
             // Input waits while there is output, so that its echo cannot fill the terminal.
-            if has_input && !has_output || has_input && stdin.is_terminal() {
+            if has_input && (!has_output || stdin.is_terminal()) {
                 let mut buffer = [0; 1024];
                 let length = nix::unistd::read(stdin.as_fd(), &mut buffer).unwrap_or(0);
                 let Some(typed) = self.filter(&buffer[..length], &mut is_escaped) else {

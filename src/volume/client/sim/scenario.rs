@@ -169,9 +169,9 @@ fn simulate(seed: u64, mut volume: Volume) {
     let files: Vec<Files> = (0..PROCESSES.len()).map(|client| sim.files(client, &volume)).collect();
     let (sim, files, history, shrinks) = (&*sim, &files, &history, volume.set_count() > 1);
     let mut tasks: Vec<Task> = Vec::new();
-    for client in 0..2 {
+    for (client, files) in files.iter().enumerate().take(2) {
         let own = StdRng::seed_from_u64(rng.random());
-        tasks.push((client, Box::new(move || mount(sim, &files[client], client, own, history))));
+        tasks.push((client, Box::new(move || mount(sim, files, client, own, history))));
     }
     let repeat = |client: usize, times: usize, act: fn(&Files)| -> Task {
         let task = move || {
