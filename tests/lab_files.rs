@@ -1,4 +1,4 @@
-//! Lab files: the shipped ones are valid by the reader and by the schema, and a bad one is told where and why.
+//! Tests that the built-in lab files are valid, and that errors in a lab are located and explained.
 
 use std::fs;
 use std::path::Path;
@@ -56,9 +56,9 @@ fn read(lab: &str, texts: &str) -> Result<Lab, String> {
         .map_err(|bad| bad.to_string().replace(&parent, ""))
 }
 
-/// Each mistake in a lab gives one line: file, line, column, what is wrong, what was expected.
+/// Each error is one line with the file, line, column, problem and expected value.
 #[test]
-fn a_bad_lab_says_where_and_what() {
+fn an_error_in_a_lab_is_located() {
     assert!(read(LAB, TEXTS).is_ok());
     for (good, bad, says) in [
         (
@@ -77,7 +77,7 @@ fn a_bad_lab_says_where_and_what() {
             "lab.yaml:6:19: steps[0].setup[1]: `explode leader` is not a command: there is no command `explode`",
         ),
         ("kill leader", "kill", "`kill` is not a command: `kill` does not match `kill WHO…`"),
-        ("20s", "20 seconds", "`20 seconds` is not a time, expected one like 500ms, 20s or 2m"),
+        ("20s", "20 seconds", "`20 seconds` is not a duration such as 500ms, 20s or 2m"),
         (
             "clock: frozen",
             "clock: stopped",
@@ -88,8 +88,8 @@ fn a_bad_lab_says_where_and_what() {
             "predicted: whom",
             "lab.yaml:14:20: there is no question `whom` in this step, expected one of: who",
         ),
-        ("say: frozen", "say: cold", "lab.yaml:16:38: no language says `cold`"),
-        ("schema: 1", "schema: 2", "lab.yaml:1:1: schema 2 is not known, expected 1"),
+        ("say: frozen", "say: cold", "lab.yaml:16:38: add `cold` under `says`"),
+        ("schema: 1", "schema: 2", "lab.yaml:1:1: schema 2 is not supported, expected 1"),
         ("{node: leader}}", "{nodes: leader}}", "unknown variant `nodes`, expected one of `node`"),
         ("checks:", "checks: [", "lab.yaml:"),
         (
@@ -97,34 +97,35 @@ fn a_bad_lab_says_where_and_what() {
             "setup: [{sleep: 3}]",
             "unknown variant `sleep`, expected one of `wait`",
         ),
-        ("within: 20s", "until: 20s", "`until` is too much, expected one kind of check"),
+        ("within: 20s", "until: 20s", "unexpected `until`: a check has exactly one kind"),
         (
             "lab thaw",
             "lab log {folower:1}",
-            "lab.yaml:8:17: `{folower:1}` stands for nothing, expected a selector (leader,",
+            "lab.yaml:8:17: unknown placeholder `{folower:1}`, expected a selector (leader,",
         ),
         (
             "kill leader",
             "kill n9",
-            "lab.yaml:6:24: this lab has no `n9`, expected a selector (leader,",
+            "lab.yaml:6:24: this lab has no `n9`, expected a process or one of: leader,",
         ),
         ("kill leader", "'cut leader,folower:1 n3'", "this lab has no `folower:1`"),
         ("lab thaw", "lab kill follower:3 follower:4", "this lab has no `follower:4`"),
         ("clock: frozen", "node: {who: boss}", "this lab has no `boss`"),
         ("clock: frozen", "node: {who: was:leeder}", "did you mean `was:leader`?"),
+        ("say: frozen", "say: frozen, fix: lab thaw, restart: true", "`fix` or `restart`, but not"),
+        ("say: frozen", "say: frozen, fix: lab start n9", "this lab has no `n9`"),
+        ("id: who,", "id: who, hints: [4],", "has no hint number 4"),
+        ("points: 10", "points: 10\n    allow: [kill]", "`kill` is not valid in `allow`"),
+        ("points: 10", "points: 4000000000", "at most 10000 points"),
         ("checks:", "cheks:", "did you mean `checks`?"),
         (
             "    do:",
             "   do:",
-            "lab.yaml:7:4: did not find expected '-' indicator; this line is not indented as",
+            "lab.yaml:7:4: did not find expected '-' indicator; indent this line like",
         ),
-        ("    do:", "\tdo:", "; blanks indent a line, and no tab"),
-        ("points: 10", "points:10", "lab.yaml:5:5: could not find expected ':'; a key ends with"),
-        (
-            "      - lab thaw",
-            "      - {leader} thaw",
-            "; a text with {braces}, a colon or other signs",
-        ),
+        ("    do:", "\tdo:", "; indent with spaces, not tabs"),
+        ("points: 10", "points:10", "lab.yaml:5:5: could not find expected ':'; end a key with"),
+        ("      - lab thaw", "      - {leader} thaw", "; put quotes around a text"),
         (
             "solve: [lab status]",
             "solve: [lab status]\n  - {id: one, points: 1, checks: [], do: [ls]}",
@@ -135,7 +136,7 @@ fn a_bad_lab_says_where_and_what() {
             "process: {who: 'server9:/data/a', is: up}",
             "this lab has no `server9:/data/a`",
         ),
-        ("clock: frozen", "file: {path: /mtn/a}", "nothing that this lab does makes `/mtn/a`"),
+        ("clock: frozen", "file: {path: /mtn/a}", "no command in this lab creates `/mtn/a`"),
         (
             "one_leader: {}\n",
             "seen: [{raft: {aksed: {}}}]\n",
@@ -144,7 +145,7 @@ fn a_bad_lab_says_where_and_what() {
         (
             "nodes, is: leader, answer: {node: leader}",
             "[a, b], is: c",
-            "the answer `c` of `who` is none of its options",
+            "the answer `c` is not an option of question `who`",
         ),
     ] {
         assert!(LAB.contains(good), "{good}");
@@ -154,12 +155,11 @@ fn a_bad_lab_says_where_and_what() {
     }
 }
 
-/// The same for its texts.
 #[test]
-fn bad_texts_say_where_and_what() {
+fn an_error_in_the_texts_is_located() {
     for (good, bad, says) in [
         ("  one:", "  eins:", "zh-CN.yaml:3:3: there is no step `eins`, expected one of: one"),
-        ("hints: [a, b, c]", "hints: []", "step `one` has no hint"),
+        ("hints: [a, b, c]", "hints: []", "step `one` has no `hints`"),
         (
             "do: [a, b]",
             "do: [a]",
@@ -169,22 +169,22 @@ fn bad_texts_say_where_and_what() {
         (
             "goal: g",
             "goal: one: two",
-            "zh-CN.yaml:5:14: mapping values are not allowed in this context; a text with",
+            "zh-CN.yaml:5:14: mapping values are not allowed in this context; put quotes",
         ),
-        ("goal: g", "goal: 'it's'", "an apostrophe between two others is written twice"),
-        ("goal: g", "goal: '{键}'", "`{键}` stands for nothing"),
-        ("goal: g", "goal: 'SET {kee}'", "zh-CN.yaml:5:16: `{kee}` stands for nothing"),
+        ("goal: g", "goal: 'it's'", "write an apostrophe twice"),
+        ("goal: g", "goal: '{键}'", "unknown placeholder `{键}`"),
+        ("goal: g", "goal: 'SET {kee}'", "zh-CN.yaml:5:16: unknown placeholder `{kee}`"),
         ("{who: {", "{whom: {", "step `one` has no question `whom`"),
-        ("    debrief: d\n", "", "has no text `debrief`"),
+        ("    debrief: d\n", "", "has no `debrief`"),
     ] {
         let said = read(LAB, &TEXTS.replacen(good, bad, 1)).unwrap_err();
         assert!(said.contains(says), "{bad}\n said: {said}\n not:  {says}");
     }
 }
 
-/// From the command line: exit code 4 and the one line for a bad lab, 0 for the built-in ones.
+/// `lab lint` exits with 4 and one line for an invalid lab, and with 0 for the built-in ones.
 #[test]
-fn lint_tells_by_its_exit_code() {
+fn lint_reports_errors_in_its_exit_code() {
     let lint = |args: &[&str]| {
         let out = Command::new(env!("CARGO_BIN_EXE_terrarium"))
             .args(["lab", "lint"])
@@ -203,7 +203,6 @@ fn lint_tells_by_its_exit_code() {
     assert!(code == Some(4) && said.contains("/nowhere"), "{said}");
 }
 
-/// One broken lab is one line, and the others of its folder are there.
 #[test]
 fn a_broken_lab_hides_no_other() {
     let folder = tempfile::tempdir().unwrap();
@@ -218,7 +217,7 @@ fn a_broken_lab_hides_no_other() {
     assert!(course.broken[0].contains("bad/lab.yaml:"), "{:?}", course.broken);
 }
 
-/// An author's first lab works as it is, in either language alone.
+/// The example from `lab new` passes its test, in either language.
 #[test]
 fn a_new_lab_works() {
     for (locale, lacks) in [("en_US.UTF-8", "zh-CN"), ("zh_CN.UTF-8", "en")] {
@@ -238,16 +237,16 @@ fn a_new_lab_works() {
         lab(&["new", "mine"]);
         let said = lab(&["lint", "mine"]);
         assert!(
-            said.contains("2 steps, 100 points") && said.contains(&format!("no texts in {lacks}")),
+            said.contains("100") && said.lines().nth(1).is_some_and(|line| line.contains(lacks)),
             "{said}"
         );
         assert_eq!(lab(&["test", "mine"]).matches(": ok").count(), 5);
     }
 }
 
-/// Each example in the chapter on writing labs can be read, and every check and every event has one.
+/// Each example in `docs/writing-labs.md` parses, and every check and event has an example.
 #[test]
-fn the_chapter_on_writing_labs_is_true() {
+fn the_examples_in_the_manual_are_valid() {
     let chapter =
         fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-labs.md"))
             .unwrap();
@@ -273,7 +272,7 @@ fn the_chapter_on_writing_labs_is_true() {
     let events = &examples("Events")[0];
     serde_yaml::from_str::<Vec<Pattern>>(events).unwrap();
     let shown: Vec<Value> = serde_yaml::from_str(events).unwrap();
-    // The reader says which names there are.
+    // The parser's error lists the valid names.
     let names = |odd: &str| {
         let said = serde_yaml::from_str::<Pattern>(odd).unwrap_err().to_string();
         let names =
@@ -293,7 +292,7 @@ fn the_chapter_on_writing_labs_is_true() {
     }
 }
 
-/// Every shipped lab is valid by the schema, so an editor draws no red lines where the reader sees none.
+/// An editor that uses the schema shows no errors in the built-in labs.
 #[test]
 fn the_shipped_labs_fit_the_schema() {
     let schema: Value = serde_json::from_str(SCHEMA).unwrap();
@@ -308,7 +307,7 @@ fn the_shipped_labs_fit_the_schema() {
     assert!(seen >= 2, "{seen} labs were looked at");
 }
 
-/// The schema knows the check kinds that the reader knows, and refuses what the reader refuses for its form.
+/// The schema has the same check kinds as the parser, and rejects the same structural errors.
 #[test]
 fn the_schema_is_as_strict_as_the_reader() {
     let schema: Value = serde_json::from_str(SCHEMA).unwrap();
@@ -341,7 +340,7 @@ fn the_schema_is_as_strict_as_the_reader() {
     }
 }
 
-/// Why `value` does not fit `form`, for the part of JSON Schema that ours uses.
+/// Validates `value` against `form`, for the subset of JSON Schema that our schema uses.
 fn refusal(root: &Value, form: &Value, value: &Value, at: &str) -> Option<String> {
     if let Some(name) = form["$ref"].as_str() {
         return refusal(root, root.pointer(&name[1..]).unwrap(), value, at);

@@ -1,11 +1,11 @@
-//! The machine does every lab in a world of its own, as `terrarium lab test` lets anybody do.
+//! Runs `terrarium lab test`, which tests each lab in its own world.
 
 use std::fs::Permissions;
 use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 
-/// Every step of every lab fails untouched, passes after its `solve`, and answers each listed mistake.
+/// Every step fails at first, passes when solved, and recognises each listed mistake.
 #[test]
 fn every_lab_is_proved_by_machine() {
     let out = Command::new(env!("CARGO_BIN_EXE_terrarium"))
@@ -27,7 +27,7 @@ fn every_lab_is_proved_by_machine() {
     assert_eq!((solved("raft-election-replication"), solved("raft-partition-safety")), (10, 5));
 }
 
-/// By the screen alone, with the mistakes that people make: the first step of the first lab, small and in Chinese.
+/// A simulated student passes the first step on a small screen in Chinese.
 #[test]
 fn a_person_does_the_first_step() {
     let args = "lab test raft-election --as-person --step meet --size 80x24 --lang zh-CN";
@@ -40,11 +40,11 @@ fn a_person_does_the_first_step() {
     );
 }
 
-/// What an author does once is a lab: the machine that it was by name is the leader of any world, what went wrong is left out, and the
-/// draft is proved as it stands.
+/// A recorded draft uses selectors instead of node names, omits failed commands, and passes its own
+/// test.
 #[test]
 fn a_recorded_step_is_a_lab() {
-    // Root works only where nobody else can come.
+    // Root may only run in a directory that other users cannot access.
     let closed =
         || tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().unwrap();
     let (closed, home) = (closed(), closed());

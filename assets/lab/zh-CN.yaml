@@ -10,7 +10,7 @@ steps:
     hints:
       - '`lab status` 会显示谁是 leader。'
     debrief: |
-      一条日志被**多数**节点保存之后才算数。
+      日志条目被**多数**节点保存之后才会提交。
 
   kill:
     title: leader 宕机
@@ -22,7 +22,7 @@ steps:
     debrief: |
       三个节点中的两个就是多数：它们会选出新的 leader。
     says:
-      a-follower: '你杀掉的是 follower。leader 是 {leader}。'
+      a-follower: '你杀掉的是 follower。请先重新启动它，再杀掉 {leader}。'
     predict:
       goes-on:
         ask: 只剩两个节点时，还会有新的 leader 吗？

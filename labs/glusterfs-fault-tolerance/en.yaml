@@ -1,338 +1,384 @@
 title: 'GlusterFS: fault tolerance'
-asks: Install and configure GlusterFS with fault tolerance, and mount the distributed file system into an LXC container
+asks: >-
+  Install and configure GlusterFS with fault tolerance, and mount the distributed file system in an
+  LXC container
 about: |
-  Three servers, one volume, three copies of every file. You will set it up and mount it with the commands of
-  GlusterFS's manual, and then really kill a brick: do reads and writes stop? How does it catch up when it is back? And what
-  if another one breaks? In the end, with a volume of two copies, you make a **split-brain** and heal it.
+  You will build a GlusterFS **volume**, a file system that spans three servers and keeps three
+  copies of every file. Each server stores its copy in a directory called a **brick**. You then kill
+  a brick to find out whether reads and writes continue, how the brick catches up, and what happens
+  when a second one fails. Finally, you cause and resolve a **split-brain** on a volume with two
+  copies.
 
-  Your shell is on server1; `lab on server2 COMMAND` runs a command on server2.
+  Your shell is on server1, and `ssh server2 COMMAND` runs a command on server2.
 
 steps:
   pool:
     title: Three servers, one pool
     goal: |
-      Bring server2 and server3 into one pool with server1, where you are.
+      Add server2 and server3 to the **pool** of server1, where your shell is.
 
-      The manager glusterd runs on all three.
+      A pool is a group of servers that trust each other and can share volumes. The management
+      daemon, glusterd, is already running on all three.
     do:
-      - Bring in server2.
-      - Bring in server3.
-      - See who is in the pool.
+      - Add server2.
+      - Add server3.
+      - List the members of the pool.
     hints:
-      - '`gluster peer probe` takes one server at a time; `gluster pool list` shows which are in the pool.'
-      - The pool has no main server. The glusterd on each one keeps the same configuration.
+      - '`gluster peer probe` adds one server at a time, and `gluster pool list` shows the members.'
+      - A pool has no master. Every glusterd stores the same configuration.
     debrief: |
-      Each server has a manager process, **glusterd**. They are connected to each other and keep the same configuration: no
-      centre, no metadata server, so no single point of failure. It does not matter on which one you type.
+      Each server runs **glusterd**. These daemons are connected to each other and store the same
+      configuration. There is no master and no metadata server, so there is no single point of
+      failure, and you can run commands on any server.
 
-      *On real machines* install `glusterfs-server` on each, start glusterd, and open ports 24007 and 49152 and up between them.
-      What is `lab on server2 …` here is `ssh server2 …` there.
+      *On real machines*, install `glusterfs-server` on each server, start glusterd, and open port
+      24007 and the ports from 49152 upwards between them.
     says:
-      three: server2 and server3 are in the pool, and Connected.
-      three-saw: One of them is missing.
+      three: server2 and server3 are connected members of the pool.
+      three-saw: At least one of them is missing.
       three-look: '`gluster pool list`'
     predict:
       knows:
-        ask: Both probes are typed on server1. Will server2 know server3 too?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: Every server of the pool is told of every other.
+        ask: You run both probes on server1. Will server2 also know about server3?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: Every member of the pool is notified of every other member.
 
   create:
-    title: A volume of three copies
+    title: A volume with three replicas
     goal: |
-      Make a volume `gv0` that keeps every file three times, on one **brick** on each server, and start it.
+      Create and start a volume `gv0` that keeps three copies (**replicas**) of every file, one on
+      each server.
 
-      A brick is a directory on a server; here it is /data/brick1/gv0.
+      A server stores its copy in a directory called a **brick**. Here, each brick is
+      /data/brick1/gv0.
     do:
-      - 'Make it: three copies, three bricks.'
+      - Create the volume with three replicas on three bricks.
       - Start it.
-      - 'See its processes: each brick has one.'
+      - List its processes. Each brick has one.
     hints:
-      - '`replica 3` means that every three bricks are a set with the same contents.'
-      - If one copy of three is lost, two are left, and two are a majority.
+      - '`replica 3` means that each group of three bricks has identical contents.'
+      - If one of three copies is lost, the other two are still a majority.
     debrief: |
-      `gluster volume info gv0` says `1 x 3 = 3`: one set of three copies. Once it is started, each brick has a process of its
-      own, **glusterfsd**, and each server a self-heal daemon. glusterd only manages; no data go through it.
+      `gluster volume info gv0` shows `1 x 3 = 3`: one replica set of three bricks. Each brick has
+      its own process, **glusterfsd**, and each server runs a self-heal daemon. glusterd only
+      manages the volume; no file data passes through it.
 
-      Why not two copies? When two servers cannot see each other, neither is a majority, so either all stops or the brain
-      splits. You will see that in the last two steps.
+      Why not use two copies? If two servers lose contact, neither has a majority. They must either
+      both stop, or risk accepting conflicting writes. The last two steps show this.
     says:
-      replica: gv0 is a volume of three copies (1 x 3 = 3).
-      replica-saw: It is not.
+      replica: gv0 is a volume with three replicas (1 x 3 = 3).
+      replica-saw: gv0 does not exist, or has a different layout.
       replica-look: '`gluster volume info gv0`'
       started: gv0 is started.
-      started-saw: It is not.
+      started-saw: It is not started.
       started-look: '`gluster volume info gv0`'
-      servers: Each of its bricks is online, on a server of its own.
-      servers-saw: That is not so yet.
+      servers: Its three bricks are online, each on a different server.
+      servers-saw: A brick is offline, or two bricks share a server.
       servers-look: '`gluster volume status gv0`'
-      not-three: |
-        gv0 is not one set of **three copies on three servers**. Without `replica 3` every file exists once; with two copies, or two
-        on one server, one that breaks leaves no majority. `Esc u` begins the step anew.
-      taken: 'The directories of gv0 are bricks of another volume. `Esc u` begins the step anew.'
-      marked: 'The directories of gv0 were bricks of a volume that was deleted. `gluster` takes them again if you insist: `gluster volume create gv0 replica 3 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0 force`'
-      not-started: 'The volume exists but is not started, so there are no brick processes: `gluster volume start gv0`'
+      not-three: >-
+        gv0 does not have **three copies on three servers**. Without `replica 3`, each file exists
+        only once. With two copies, or two on one server, a single failure leaves no majority.
+      taken: The directories for gv0 are already bricks of another volume.
+      marked: >-
+        These directories were bricks of a volume that has been deleted. Add `force` to reuse them.
+      not-started: The volume exists but is not started, so it has no brick processes.
     predict:
       room:
-        ask: With `replica 3` on three bricks of 10 GB each, how much can the volume hold?
-        options: {'10': 10 GB, '15': 15 GB, '30': 30 GB}
-        against: Each file takes room on every one of the three.
-        because: Every file is on each of the three bricks, so there is room for one copy of everything.
+        ask: With `replica 3` on three bricks of 10 GB each, how much data can the volume hold?
+        options:
+          '10': 10 GB
+          '15': 15 GB
+          '30': 30 GB
+        against: Each file uses space on all three bricks.
+        because: Every file is stored on all three bricks, so the capacity is that of one brick.
       survives:
-        ask: How many servers may break, at most, while it can be read **and** written as usual?
-        options: {'0': '0', '1': '1', '2': '2'}
-        against: A write needs a majority of the three copies. Count those that are left.
-        because: A write needs a majority, two of three. One may break; with two broken there is no majority.
+        ask: How many servers can fail while the volume stays readable **and** writable?
+        against: A write needs a majority of the three copies. Count how many would be left.
+        because: A write needs two of the three copies, so one server may fail.
 
   mount:
-    title: Mount it, write a file
-    goal: |
-      Mount the volume on /mnt/gv0, and write something into a new file `{note}` there.
+    title: Mount it and write a file
+    goal: Mount the volume on /mnt/gv0, and write something to a new file `{note}` there.
     do:
-      - Mount it.
+      - Mount the volume.
       - Write a file.
-      - Look into the bricks.
+      - List the three bricks.
     hints:
-      - When you write, the client (the mount's process) sends the data to all three bricks.
+      - The client, which is the process behind the mount, sends each write to every brick.
       - Write to /mnt/gv0, not to /data/brick1/gv0.
     debrief: |
-      The server1 in the mount command is only asked for the volume's configuration. From then on **the client talks to the
-      three bricks directly**; it is the client that makes the copies.
+      The server in the mount command only supplies the volume's configuration. After that, **the
+      client talks directly to all three bricks**, and it is the client that makes the copies.
 
-      A brick has plain files in it, to be looked at with `ls` and `cat`. But **only look**: what is written past the
-      volume is in no other copy, and the volume does not know of it.
+      A brick contains plain files, which you can inspect with `ls` and `cat`. But **never write to
+      a brick directly**: the volume does not know about such a change, and does not replicate it.
 
-      *On a real machine* that mounts it, install `glusterfs-client`; it need not be one of the servers.
+      *On a real machine*, install `glusterfs-client` to mount a volume. The machine need not be one
+      of the servers.
     says:
       mounted: The volume is mounted on /mnt/gv0 (fuse.glusterfs).
-      mounted-saw: No volume is mounted on /mnt/gv0 yet.
+      mounted-saw: The volume is not mounted on /mnt/gv0.
       mounted-look: '`mount`'
       everywhere: '`{note}` was written through the volume, and is on all three bricks.'
-      everywhere-saw: It is not, or nothing is in it.
-      everywhere-look: '`for s in server1 server2 server3; do lab on $s cat /data/brick1/gv0/{note}; done`'
-      one-too-high: 'The volume is mounted on /mnt itself, one folder too high, and hides /mnt/gv0. Take it away: `cd; umount /mnt`'
-      bound-the-brick: |
-        What is mounted on /mnt/gv0 is **the directory of a brick**, not the volume. What is written there is on this server
-        alone, without a copy. It is one of the most common mistakes.
-        `cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0`
-      another-volume: 'Another volume is mounted there, not gv0: `cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0`'
-      not-through-the-volume: |
-        The file did not go through the volume: it was put there by hand, and the volume copied nothing. With the volume mounted, write
-        it once more, to /mnt/gv0.
+      everywhere-saw: It is missing from a brick, is empty, or bypassed the volume.
+      everywhere-look: >-
+        `for s in server1 server2 server3; do ssh $s cat /data/brick1/gv0/{note}; done`
+      one-too-high: >-
+        You mounted the volume on /mnt instead of /mnt/gv0, which is now hidden. Unmount it first.
+      bound-the-brick: >-
+        You mounted **the directory of a brick** on /mnt/gv0, not the volume. Files written there
+        stay on this server and have no copies. This is a very common mistake.
+      another-volume: A different volume is mounted on /mnt/gv0. This step uses gv0.
+      not-through-the-volume: >-
+        The file bypassed the volume, so it was not replicated. Mount the volume, and write the file
+        again under /mnt/gv0.
     predict:
       copies:
-        ask: On how many bricks will `{note}` be?
-        options: {'1': '1', '2': '2', '3': '3'}
-        against: The command that made the volume says how many copies there are.
-        because: replica 3 means all three, with the same contents.
+        ask: How many bricks will store `{note}`?
+        against: The command that created the volume gave the number of copies.
+        because: With replica 3, all three bricks have the same contents.
 
   kill-brick:
     title: Kill a brick
     goal: |
-      Kill the brick process of {victim}, then read and write while it is away.
+      Kill the brick process of {victim}, then read and write while it is down.
 
-      The volume is mounted on /mnt/gv0, with `{note}` in it.
+      The volume is mounted on /mnt/gv0 and contains `{note}`.
     do:
-      - 'See the brick processes: Y is online, and Pid is the last column.'
-      - Kill that of {victim}, as `kill -9` does.
-      - Read.
-      - Write.
-      - See what {victim} has.
+      - List the brick processes. Y means online, and the last column is the PID.
+      - Kill the brick of {victim}, as `kill -9` would.
+      - Read a file.
+      - Write a new file.
+      - List the brick of {victim}.
     hints:
-      - Kill glusterfsd (the brick), not glusterd (the manager).
-      - In `gluster volume status gv0`, the line of {victim} should have N instead of Y.
+      - Kill glusterfsd (the brick), not glusterd (the management daemon).
+      - In `gluster volume status gv0`, the line for {victim} should show N instead of Y.
     debrief: |
-      A brick died, and the volume is read and written as usual: two of three are still a majority. What you killed was the
-      **process**, and that is a fault. `systemctl stop glusterd` would be no test: it stops only the manager, and
-      the brick goes on serving.
+      One brick is down, but reads and writes continue, because two of three are a majority. To test
+      fault tolerance, you must kill the **brick process**. `systemctl stop glusterd` would prove
+      nothing: it stops only the management daemon, and the brick keeps serving.
 
-      {victim} missed what you wrote meanwhile. The two that live have each noted what it lacks. In the next step a brick catches up by such notes.
+      {victim} missed your write, and the other two bricks have recorded that. The next step uses
+      these records to repair it.
     says:
-      missed: The bricks that live have noted what {victim} missed.
-      missed-saw: '{victim} has missed nothing yet.'
+      missed: The running bricks have recorded what {victim} missed.
+      missed-saw: '{victim} has not missed anything yet.'
       missed-look: '`gluster volume heal gv0 info`'
-      deleted: '`{note}` is not on the volume any more. `Esc u` begins the step anew.'
-      whole-server: |
-        You ended all of {victim}, as when its power fails. This step is about its brick alone. Start the server again, then kill
-        only the brick: `lab start {victim}`
-      wrong-brick: |
-        The brick of another server is dead, and this step kills that of {victim} alone. Bring it back first:
-        `lab start server1 server2 server3`
-      only-the-manager: |
-        You stopped **glusterd**, the manager. The brick process, glusterfsd, lives, and the data went to {victim} as usual. This
-        kills the brick: `lab kill {victim}:/data/brick1/gv0`
-      nothing-written: 'The brick is dead, but nothing was written while it was away, so nothing is **proved** yet: `echo {m} > /mnt/gv0/{during}`'
+      deleted: '`{note}` was removed from the volume, but this step needs it.'
+      whole-server: >-
+        You stopped all of {victim}, as in a power failure. This step kills only its brick. Start
+        the server again, then kill the brick.
+      wrong-brick: >-
+        The brick of another server is down. This step kills only the brick of {victim}, so start
+        the others again first.
+      only-the-manager: >-
+        You stopped **glusterd**, the management daemon. The brick process, glusterfsd, is still
+        running on {victim} and still receives data. Kill the brick instead.
+      nothing-written: >-
+        The brick is down, but you have not written anything since, so fault tolerance is not
+        demonstrated yet.
     predict:
       works:
-        ask: With one brick dead, can you still read and write?
-        options: {both: "both, as usual", read: only read, none: neither}
-        against: Count the copies that still live. Are they a majority?
-        because: Two of three copies are there, a majority.
+        ask: With one brick down, can you still read and write?
+        options:
+          both: both work
+          read: only reading works
+          none: neither works
+        against: Count the copies that are still available. Are they a majority?
+        because: Two of the three copies are available, which is a majority.
       manager:
-        ask: With the brick process of {victim} killed, is its glusterd still there?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: They are two processes. glusterd manages, glusterfsd serves the data.
+        ask: After the brick process of {victim} is killed, is its glusterd still running?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: 'They are separate processes: glusterd manages, and glusterfsd serves the data.'
 
   heal:
-    title: Back, and healed to zero
+    title: Self-healing
     goal: |
-      Bring the brick of {victim} back, and see it catch up.
+      Start the brick of {victim} again, and watch it catch up.
 
-      It died and missed `{during}`. Nobody copies anything by hand: the self-heal daemon does it.
+      It missed the file `{during}` while it was down. Do not copy anything yourself: the self-heal
+      daemon does that.
     do:
-      - 'While the brick is still dead: see who has noted what {victim} missed. (`/` is the folder that lacks the new name.)'
-      - Start the bricks that are missing.
-      - 'When {during} is healed: every number is 0.'
-      - See what {victim} has now.
+      - >-
+        While the brick is still down, list the entries that need healing. `/` is the directory that
+        lacks the new file.
+      - Start the missing bricks.
+      - Once {during} is healed, confirm that every count is 0.
+      - List the brick of {victim}.
     hints:
-      - In `heal info`, which bricks can list entries?
-      - The healing begins by itself within some seconds.
+      - Which bricks list entries in `heal info`?
+      - Healing starts by itself within a few seconds.
     debrief: |
-      On the bricks where a write **succeeded**, the client notes where it did not (in the extended attribute
-      `trusted.afr.gv0-client-N` of the file, and in an index): "number N lacks this". When the brick is back, the self-heal
-      daemon goes through the index only, copies from a good copy, and clears the notes. Nothing else is looked at: it heals
-      "incrementally, in the background".
+      When a write misses a brick, the client records this on the bricks where it **succeeded**: in
+      the file's attribute `trusted.afr.gv0-client-N`, and in an index. When the brick returns, the
+      self-heal daemon reads that index, copies each listed file from a good replica, and clears the
+      records. Healing is thus incremental and runs in the background.
 
-      Write before, kill, read, write meanwhile, restart, heal to zero: that is what **proves** fault tolerance.
+      You have now demonstrated fault tolerance: the volume kept working during a failure, and
+      repaired itself afterwards.
     says:
-      deleted: '`{during}` is not on the volume any more, so there is nothing to heal. `Esc u` begins the step anew.'
-      healed: '{during} was healed, from a good copy to {victim}.'
+      deleted: '`{during}` was removed from the volume, so there is nothing to heal.'
+      healed: '{during} was copied from a good replica to {victim}.'
       healed-saw: '{during} has not been healed yet.'
       healed-look: '`gluster volume heal gv0 info`'
-      zero: Nothing is left to heal, 0 on all three bricks.
-      zero-saw: It is not zero yet, or a brick is not online.
+      zero: All three bricks are online, and nothing needs healing.
+      zero-saw: Some entries still need healing, or a brick is offline.
       zero-look: '`gluster volume heal gv0 info`'
-      copied-by-hand: |
-        You copied the file into the brick of {victim} yourself. This step is about what the **volume** does, and it has nothing left to
-        copy. `Esc u` begins the step anew; only start the brick.
+      copied-by-hand: >-
+        You copied the file into the brick of {victim} yourself, so the **volume** has nothing left
+        to heal. Just start the brick instead.
     predict:
       knows:
-        ask: Who has noted what {victim} missed?
-        options: {survivors: the two bricks that lived, victim: the dead one itself, nobody: 'nobody, all must be compared'}
-        against: To take a note of a write, one must have been there when it came.
-        because: The dead take no notes. Those where the write succeeded do.
+        ask: Where is it recorded what {victim} has missed?
+        options:
+          survivors: on the two bricks that kept running
+          victim: on the brick that was down
+          nobody: nowhere; all files must be compared
+        against: A brick can only record a write that it received.
+        because: >-
+          A brick that is down cannot record anything. The bricks where the write succeeded do.
 
   quorum:
-    title: And another one
-    goal: |
-      Kill **two** of the three bricks. What can still be done with the volume?
+    title: Losing the quorum
+    goal: Kill **two** of the three bricks. What can you still do with the volume?
     do:
-      - Kill one.
-      - Kill another one.
-      - Read.
-      - Write.
+      - Kill one brick.
+      - Kill a second one.
+      - Try to read.
+      - Try to write.
     hints:
-      - The brick that is left has a whole copy. But how is it to know that its copy is the newest?
-      - A majority (the quorum) is two of three.
+      - The remaining brick has a complete copy, but how can it know that its copy is the newest?
+      - 'The volume needs a **quorum**: a majority of two out of three.'
     debrief: |
-      One copy is no majority, so the volume **stops**: `Transport endpoint is not connected`. No data are lost; as soon as
-      one of the others is back, it works again.
+      One copy is not a majority (a **quorum**), so the volume stops serving and reports
+      `Transport endpoint is not connected`. No data is lost, and it works again as soon as a second
+      brick returns.
 
-      It is the same reason as in Raft: if a minority took writes as well, there might be two truths. Better stopped
-      than wrong. Volumes of three copies have `cluster.quorum-type auto` by default. Those of two copies are not
-      protected, and the next step shows what comes of it.
+      The reason is the same as in Raft: if a minority accepted writes, the copies could diverge.
+      Volumes with three replicas use `cluster.quorum-type auto` by default. Volumes with two do
+      not, and the next step shows the consequence.
     says:
-      refused: 'Reading {note} says: Transport endpoint is not connected.'
-      refused-saw: Reading does not say so yet.
+      refused: Reading {note} fails with "Transport endpoint is not connected".
+      refused-saw: Reading does not fail with that error yet.
       refused-look: '`cat /mnt/gv0/{note}`'
-      two-down: Two of the three bricks are dead.
-      two-down-saw: It is not two now. They must still be dead when you check.
+      two-down: Two of the three bricks are down.
+      two-down-saw: Exactly two bricks must be down when you check.
       two-down-look: '`gluster volume status gv0`'
-      all-down: |
-        All three are dead; of course nothing works. Bring them back, then leave one alive:
-        `lab start server1 server2 server3`
-      one-down: Only one is dead. The other two are a majority and go on as usual. Kill another one.
+      all-down: >-
+        All three bricks are down, so nothing can work. Start them again, then kill only two.
+      one-down: Only one brick is down, and the other two are still a majority. Kill a second one.
     predict:
       read:
         ask: With only one brick left, can the volume be read?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: Without a majority nobody knows whether this copy is the newest.
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: Without a majority, the client cannot know whether this copy is the newest.
       write:
         ask: With only one brick left, can the volume be written?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: Without a majority no write is taken.
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: A write is accepted only if a majority of the bricks is available.
 
   split-brain:
-    title: Make a split-brain
+    title: Cause a split-brain
     goal: |
-      Let server1 and server2 break **in turn**, and write to `{note}` each time while only one is left.
+      Make server1 and server2 fail **in turn**, and write to `{note}` each time while only one of
+      them is running.
 
-      gv0 with its three copies would refuse such a write, so a new volume is here in its place: gv1, with only two copies, on
-      these two servers. It is mounted on /mnt/gv1, and its `{note}` is 0.
+      A volume with three replicas would refuse these writes. This step therefore uses gv1, which
+      has only two. It is mounted on /mnt/gv1, and `{note}` contains 0.
     do:
-      - One server breaks, as a whole.
-      - Write.
-      - The one with the write breaks too.
-      - The one that missed it is repaired.
-      - 'When the client has found it: write again.'
-      - Repair both.
-      - 'When the split is known: mount anew, to drop what the client remembers.'
-      - Read.
+      - Stop one whole server.
+      - Write to the file.
+      - Stop the server that received the write.
+      - Start the server that missed the write.
+      - Once the client has reconnected, write again.
+      - Start both servers.
+      - Once the conflict is detected, remount to clear the client's cache.
+      - Read the file.
     hints:
-      - server1 has noted "server2 missed one", and server2 "server1 missed one". Who is right?
-      - Between the two writes, the two bricks must not be alive together, or the heal is quicker than you.
+      - Each server has recorded that the other one missed a write. Which of them is right?
+      - >-
+        The two bricks must not run at the same time between the writes, or self-healing repairs the
+        file first.
     debrief: |
-      The two copies **accuse each other**. Each has a write that the other lacks, and nobody can tell which is right. That
-      is split-brain. GlusterFS does not guess: reading says `Input/output error`, and a person must decide.
+      Each copy has a write that the other lacks, and each **marks the other as out of date**. This
+      is a **split-brain**. GlusterFS does not guess which copy is right: reading fails with
+      `Input/output error` until an administrator decides.
 
-      That is why `gluster volume create … replica 2` warns you. To have two copies of the data and no split-brain, add an
-      arbiter, which keeps the notes but no data. (There is none here.)
+      That is why `gluster volume create … replica 2` prints a warning. To store only two copies
+      safely, add an arbiter: a third brick that keeps the metadata but no file contents.
     says:
       split: '{note} is in split-brain.'
-      split-saw: It is not yet.
+      split-saw: It is not in split-brain yet.
       split-look: '`gluster volume heal gv1 info split-brain`'
-      refused: 'Reading {note} says: Input/output error.'
-      refused-saw: Reading does not say so yet.
+      refused: Reading {note} fails with "Input/output error".
+      refused-saw: Reading does not fail with that error yet.
       refused-look: '`cat /mnt/gv1/{note}`'
-      deleted: '`{note}` is not on the volume any more, and a new file of that name would have no history. If you renamed it, rename it back; else `Esc u` begins the step anew.'
-      healed-between: |
-        Both servers were alive together, so what one had missed was healed, and the copies are equal again. The one with the
-        write must break **before** the other is back. Once more: `lab kill server2`
-      both-down: 'Both are down, so nobody takes a write. Start one of them, then write: `lab start server2`'
-      server1-next: 'Both are down, and only server2 has what you wrote. So server1, which missed it, is repaired: `lab start server1`'
-      server1-first: |
-        Only server2 has what you wrote; server1 missed it. So now server2 breaks:
-        `lab kill server2`
+      deleted: >-
+        `{note}` is no longer on the volume, and a new file would not have its history. If you only
+        renamed it, rename it back.
+      healed-between: >-
+        Both servers were running at the same time, so the missed write was healed. The server with
+        the write must fail **before** the other one returns. Try again.
+      both-down: Both servers are down, so no write can succeed. Start one of them, then write.
+      server1-next: >-
+        Both servers are down, and only server2 has your write. Now start server1, which missed it.
+      server1-first: Only server2 has your write, because server1 missed it. Now stop server2.
     predict:
       reads:
-        ask: With both repaired, what does `cat /mnt/gv1/{note}` give?
-        options: {first: what was written first, second: what was written last, error: an error (Input/output error)}
-        against: Each copy says that the other one is old. Who could decide?
-        because: Each copy accuses the other, and the volume does not guess.
+        ask: When both servers are running again, what does `cat /mnt/gv1/{note}` return?
+        options:
+          first: the first value written
+          second: the last value written
+          error: an error (Input/output error)
+        against: Each copy says that the other is out of date. How could the client choose?
+        because: Each copy marks the other as out of date, and the volume does not guess.
 
   resolve:
-    title: Heal the split-brain
+    title: Resolve the split-brain
     goal: |
-      Decide which copy of `{note}` is right: take the one that was **changed last**.
+      Decide which copy of `{note}` to keep: choose the one that was **modified last**.
 
-      gv1 is made anew, with `{note}` in split-brain: server1 has {n} (written first), server2 has {m} (written last). By itself it
-      never heals.
+      gv1 has been recreated with `{note}` in split-brain. server1 has {n}, which was written first,
+      and server2 has {m}. Self-healing cannot repair this.
     do:
-      - Choose by the time of the last change.
-      - Read it.
-      - Nothing is left to heal.
+      - Choose the copy by its modification time.
+      - Read the file.
+      - Confirm that nothing needs healing.
     hints:
-      - The other two ways are `bigger-file` and `source-brick HOST:/PATH`, which names the brick.
-      - The path begins at the volume's root, as in `/{note}`.
-    debrief: |
-      One copy is chosen, and the other is overwritten: **no cure of a split-brain loses nothing**. One can only prevent it,
-      by three copies, or two and an arbiter, so that the minority stops. That is also why Raft goes by majorities.
+      - >-
+        The other two policies are `bigger-file` and `source-brick HOST:/PATH`. This step uses
+        neither.
+      - The path is relative to the volume's root, as in `/{note}`.
+    debrief: >-
+      One copy is kept and the other is overwritten, so **resolving a split-brain always loses a
+      write**. The only real solution is prevention: use three replicas, or two and an arbiter, so
+      that a minority refuses writes. Raft requires a majority for the same reason.
     says:
-      deleted: '`{note}` is not on the volume any more, so there is nothing to decide. `Esc u` begins the step anew.'
-      equal-saw: They have not, or it was written anew.
-      zero: gv1 has nothing left to heal, and no split-brain.
-      zero-saw: It is not zero yet.
+      deleted: '`{note}` was removed from the volume, so there is nothing to resolve.'
+      zero: gv1 has no split-brain, and nothing needs healing.
+      zero-saw: Some entries still need healing, or a brick is offline.
       zero-look: '`gluster volume heal gv1 info`'
-      equal: Both bricks have {m}, as it was written last.
-      equal-look: '`lab on server1 cat /data/brick1/gv1/{note}`, `lab on server2 cat /data/brick1/gv1/{note}`'
-      the-older: |
-        The copy that was changed last cannot be chosen any more: another one was taken, or one was changed since, and to write {m} anew
-        brings nothing back. `Esc u` begins the step anew; take `latest-mtime`.
-      not-by-itself: |
-        It is still split. The self-heal daemon does not know which is right either. You decide:
-        `gluster volume heal gv1 split-brain latest-mtime /{note}`
+      equal: Both bricks have {m}, the value that was written last.
+      equal-saw: They differ, or the file was overwritten instead of healed.
+      equal-look: >-
+        `ssh server1 cat /data/brick1/gv1/{note}`, `ssh server2 cat /data/brick1/gv1/{note}`
+      the-older: >-
+        The newest copy can no longer be chosen: you kept the other one, or changed the file since.
+        Writing {m} again does not restore it. Use `latest-mtime`.
+      not-by-itself: >-
+        The file is still in split-brain. The self-heal daemon cannot choose a copy, so you have to.
     predict:
       wins:
-        ask: With latest-mtime, what will be in {note}?
-        options: {first: '{n} (written first)', second: '{m} (written last)'}
-        because: The copy that was changed last is the one that was written last.
+        ask: What will {note} contain after you choose latest-mtime?
+        options:
+          first: '{n} (written first)'
+          second: '{m} (written last)'
+        because: The copy with the latest modification time has the last write.

@@ -17,43 +17,28 @@ steps:
     points: 10
     setup:
       - &wipe
-        shell: |
-          for m in /mnt/gv0 /mnt/gv1 /mnt; do while umount $m 2>/dev/null || umount -l $m 2>/dev/null; do :; done; done
-          lab start server1 server2 server3
-          fourth=/run/terrarium/world/servers/server4; [ ! -e $fourth ] || lab start server4
-          for s in server1 server2 server3; do lab on $s systemctl start glusterd; done
-          for v in $(gluster volume list); do
-            gluster --mode=script volume stop $v force; gluster --mode=script volume delete $v
-          done > /dev/null 2>&1
-          [ ! -e $fourth ] || { gluster --mode=script peer detach server4; lab kill server4; rm -rf $fourth; } > /dev/null 2>&1
-          # Bricks are wherever somebody made them.
-          for s in server1 server2 server3; do
-            lab on $s sh -c '
-              rm -rf $(find /data /srv -type d -exec getfattr --absolute-names -n trusted.glusterfs.volume-id {} + 2> /dev/null | sed -n "s/^# file: //p")
-              mkdir -p /data/brick1'
-          done
-          mkdir -p /mnt/gv0 /mnt/gv1; rm -rf /mnt/gv0/* /mnt/gv1/*
-      # No pool: every server forgets what it knew.
-      - shell: |
-          for s in server1 server2 server3; do
-            lab on $s systemctl stop glusterd; lab on $s sh -c 'rm -rf /var/lib/glusterd/*'
-          done
-          for s in server1 server2 server3; do lab on $s systemctl start glusterd; done
+        reset:
+          unmount: [/mnt/gv0, /mnt/gv1, /mnt]
+          volumes: true
+          empty: [/data/brick1, /mnt/gv0, /mnt/gv1]
+      # This step starts without a pool.
+      - reset: {pool: true}
     do:
       - type: gluster peer probe server2
-        done: {shell: {run: "gluster pool list | grep 'server2 .*Connected'"}}
+        done: {pool: {has: [server2]}}
       - type: gluster peer probe server3
-        done: {shell: {run: "gluster pool list | grep 'server3 .*Connected'"}}
+        done: {pool: {has: [server3]}}
       - look: gluster pool list
         done: {seen: [{typed: {output: '*Connected*server*Connected*'}}]}
     predict:
       - id: knows
+        hints: [2]
         options: ['yes', 'no']
         is: 'yes'
         answer: {shell: 'if lab on server2 gluster pool list | grep -q server3; then echo yes; else echo no; fi'}
-    # A fourth server in the pool does no harm: it has no brick.
+    # A fourth server in the pool is harmless, because it has no brick.
     checks:
-      - shell: {run: "[ $(gluster pool list | grep -c 'server[23] .*Connected') = 2 ]"}
+      - pool: {has: [server2, server3]}
         as: three
 
   # A volume of three copies.
@@ -65,45 +50,50 @@ steps:
         shell: gluster peer probe server2 && gluster peer probe server3
     do:
       - type: gluster volume create gv0 replica 3 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0
-        done: &replica {shell: {run: gluster volume info gv0, contains: 1 x 3 = 3}, as: replica}
+        done: &replica {volume: {name: gv0, replica: 3, bricks: 3}, as: replica}
       - gluster volume start gv0
       - look: gluster volume status gv0 | grep Brick
     predict:
       - id: room
+        hints: [1]
         options: ['10', '15', '30']
         is: '10'
       - id: survives
+        hints: [2]
         options: ['0', '1', '2']
         is: '1'
     checks:
       - *replica
-      - shell: {run: gluster volume info gv0, contains: 'Status: Started'}
+      - volume: {name: gv0, is: started}
         as: started
-      # Wherever the bricks are, one server may break.
-      - shell: {run: "[ $(gluster volume status gv0 | grep '^Brick.* Y ' | cut -d: -f1 | sort -u | wc -l) = 3 ]"}
+      # The bricks may have any path, but must be on different servers.
+      - volume: {name: gv0, servers: 3, online: 3}
         as: servers
     mistakes:
       - when:
-          shell:
-            run: |
-              i=$(gluster volume info gv0) || exit 1
-              ! echo "$i" | grep -q '1 x 3 = 3' || [ $(echo "$i" | sed -n 's/^Brick[1-3]: \(.*\):.*/\1/p' | sort -u | wc -l) != 3 ]
+          all:
+            - &exists {volume: {name: gv0}}
+            - not: {volume: {name: gv0, replica: 3, bricks: 3, servers: 3}}
         say: not-three
+        restart: true
         at_once: true
         make:
           - shell: gluster volume create gv0 replica 3 server1:/data/a server1:/data/b server2:/data/c force && gluster volume start gv0
-      - when: {shell: {run: '! gluster volume info gv0 && gluster volume info | grep :/data/brick1/gv0$'}}
+      - when: {all: [{not: *exists}, {volume: {}}, &marked {shell: {run: getfattr -n trusted.glusterfs.volume-id /data/brick1/gv0}}]}
         say: taken
+        restart: true
         at_once: true
         make:
           - shell: gluster volume create other server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0
-      - when: {shell: {run: '! gluster volume info gv0 && getfattr -n trusted.glusterfs.volume-id /data/brick1/gv0'}}
+      - when: {all: [{not: *exists}, *marked]}
         say: marked
+        fix: gluster volume create gv0 replica 3 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0 force
         at_once: true
         make:
           - shell: gluster volume create gv0 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0 && gluster --mode=script volume delete gv0
-      - when: {shell: {run: gluster volume info gv0, contains: 'Status: Created'}}
+      - when: {volume: {name: gv0, is: created}}
         say: not-started
+        fix: gluster volume start gv0
         make:
           - shell: gluster volume create gv0 replica 3 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0
 
@@ -119,14 +109,15 @@ steps:
           gluster volume start gv0
     do:
       - type: mount -t glusterfs server1:/gv0 /mnt/gv0
-        done: &mounted {shell: {run: "grep -q ':/gv0 /mnt/gv0 fuse.glusterfs ' /proc/mounts"}, as: mounted}
+        done: &mounted {mount: {at: /mnt/gv0, volume: gv0}, as: mounted}
       - type: echo {n} > /mnt/gv0/{note}
-        # The times that a client sent along; what was put there by hand has none.
+        # Only files written through a client have this attribute.
         done: &everywhere
           shell: {run: 'for s in server1 server2 server3; do lab on $s getfattr -n trusted.glusterfs.mdata /data/brick1/gv0/{note} && lab on $s grep . /data/brick1/gv0/{note} || exit 1; done'}
-      - look: for s in server1 server2 server3; do lab on $s ls /data/brick1/gv0; done
+      - look: for s in server1 server2 server3; do ssh $s ls /data/brick1/gv0; done
     predict:
       - id: copies
+        hints: [1]
         options: ['1', '2', '3']
         is: '3'
         answer:
@@ -136,18 +127,21 @@ steps:
       - *mounted
       - {all: [*everywhere], as: everywhere}
     mistakes:
-      - when: {shell: {run: "grep -q ' /mnt fuse.glusterfs ' /proc/mounts"}}
+      - when: {mount: {at: /mnt, type: fuse.glusterfs}}
         say: one-too-high
+        fix: cd; umount /mnt
         at_once: true
         make:
           - shell: mount -t glusterfs server1:/gv0 /mnt
-      - when: {shell: {run: "grep ' /mnt/gv0 ' /proc/mounts | grep -qv fuse.glusterfs"}}
+      - when: {all: [{mount: {at: /mnt/gv0}}, {not: {mount: {at: /mnt/gv0, type: fuse.glusterfs}}}]}
         say: bound-the-brick
+        fix: cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         at_once: true
         make:
           - shell: mount --bind /data/brick1/gv0 /mnt/gv0 && echo {n} > /mnt/gv0/{note}
-      - when: {shell: {run: "grep ' /mnt/gv0 fuse.glusterfs ' /proc/mounts | grep -qv :/gv0"}}
+      - when: {all: [{mount: {at: /mnt/gv0, type: fuse.glusterfs}}, {not: *mounted}]}
         say: another-volume
+        fix: cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         at_once: true
         make:
           - shell: |
@@ -158,7 +152,7 @@ steps:
             - shell: {run: '[ -e /data/brick1/gv0/{note} ] && ! getfattr -n trusted.glusterfs.mdata /data/brick1/gv0/{note}'}
             - all:
                 - file: {path: '/mnt/gv0/{note}'}
-                - not: {shell: {run: "grep -q ' /mnt/gv0 ' /proc/mounts"}}
+                - not: {mount: {at: /mnt/gv0}}
         say: not-through-the-volume
         make:
           - shell: |
@@ -187,10 +181,10 @@ steps:
         done: {process: {who: '{victim}:/data/brick1/gv0', is: down}}
       - look: cat /mnt/gv0/{note}
       - type: echo {m} > /mnt/gv0/{during}
-        done: &missed {shell: {run: "gluster volume heal gv0 statistics heal-count | grep 'entries: [1-9]'"}, as: missed}
-      - look: lab on {victim} ls /data/brick1/gv0
-        # That a file is not there is an error.
-        done: {seen: [{who: '{victim}:/data/brick1/gv0', process: {ended: {}}}, {typed: {line: '*on {victim} *data/brick1/gv0*'}}]}
+        done: &missed {volume: {name: gv0, pending: true}, as: missed}
+      - look: ssh {victim} ls /data/brick1/gv0
+        # A command that fails because the file is missing also counts.
+        done: {seen: [{who: '{victim}:/data/brick1/gv0', process: {ended: {}}}, {typed: {line: '*{victim} *data/brick1/gv0*'}}]}
     predict:
       - id: works
         options: [both, read, none]
@@ -198,7 +192,7 @@ steps:
       - id: manager
         options: ['yes', 'no']
         is: 'yes'
-        # A server that ended as a whole tells nothing of it, nor one that is just starting.
+        # The answer is unclear while the whole server is down or still starting.
         after:
           all:
             - process: {who: '{victim}:/data/brick1/gv0', is: down}
@@ -213,6 +207,7 @@ steps:
       - &whole-server
         when: {process: {who: '{victim}', is: down}}
         say: whole-server
+        fix: lab start {victim}
         at_once: true
         make: ['kill {victim}']
       - when:
@@ -223,6 +218,7 @@ steps:
                 - &down3 {process: {who: 'server3:/data/brick1/gv0', is: down}}
             - all: [{process: {who: '{victim}:/data/brick1/gv0', is: up}}, {any: [*down2, *down3]}]
         say: wrong-brick
+        fix: lab start server1 server2 server3
         at_once: true
         make: ['kill server1:/data/brick1/gv0']
       - when:
@@ -230,6 +226,7 @@ steps:
             - process: {who: '{victim}/glusterd', is: down}
             - process: {who: '{victim}:/data/brick1/gv0', is: up}
         say: only-the-manager
+        fix: lab kill {victim}:/data/brick1/gv0
         make:
           - shell: lab on {victim} systemctl stop glusterd && echo {m} > /mnt/gv0/{during}
       - when:
@@ -238,23 +235,26 @@ steps:
             - process: {who: 'mount:/mnt/gv0', is: up}
             - not: *missed
         say: nothing-written
+        fix: echo {m} > /mnt/gv0/{during}
         make:
           - shell: echo {m} > /mnt/gv0/{during}
           - wait: {file: {path: '/data/brick1/gv0/{during}', on: '{victim}'}, within: 10s}
           - shell: "lab kill '{victim}:/data/brick1/gv0'"
       - when: {all: [{process: {who: 'mount:/mnt/gv0', is: up}}, {file: {path: '/mnt/gv0/{note}', absent: true}}]}
         say: deleted
+        restart: true
         at_once: true
         make:
           - shell: rm /mnt/gv0/{note}
 
-  # The brick comes back and is healed, to zero.
+  # The brick returns and is healed.
   - id: heal
     points: 15
     ready:
       - process: {who: '{victim}:/data/brick1/gv0', is: down}
       - process: {who: '{victim}', is: up}
-      - shell: {run: gluster volume heal gv0 info, contains: '/{during}'}
+      - volume: {name: gv0, pending: true}
+      - file: {path: '/data/brick1/gv0/{during}'}
       - file: {path: '/data/brick1/gv0/{during}', on: '{victim}', absent: true}
       - process: {who: 'mount:/mnt/gv0', is: up}
     setup:
@@ -269,16 +269,17 @@ steps:
       - {type: gluster volume start gv0 force, done: *back}
       - look: gluster volume heal gv0 info | grep entries
         after: &healed {seen: [{volume: {healed: {volume: gv0, path: '/{during}', kind: data}}}], as: healed}
-      - look: lab on {victim} ls -l /data/brick1/gv0
+      - look: ssh {victim} ls -l /data/brick1/gv0
     predict:
       - id: knows
+        hints: [1]
         options: [survivors, victim, nobody]
         is: survivors
     checks:
       - *back
       - *healed
       - &zero
-        shell: {run: "[ $(gluster volume heal gv0 statistics heal-count | grep -c '^Number of entries: 0$') = 3 ]"}
+        volume: {name: gv0, online: 3, pending: false}
         as: zero
     mistakes:
       - when:
@@ -286,11 +287,13 @@ steps:
             - process: {who: '{victim}:/data/brick1/gv0', is: down}
             - file: {path: '/data/brick1/gv0/{during}', on: '{victim}'}
         say: copied-by-hand
+        restart: true
         at_once: true
         make:
           - shell: lab on {victim} sh -c 'echo {m} > /data/brick1/gv0/{during}'
       - when: {all: [{process: {who: 'mount:/mnt/gv0', is: up}}, {file: {path: '/mnt/gv0/{during}', absent: true}}]}
         say: deleted
+        restart: true
         at_once: true
         make:
           - shell: rm /mnt/gv0/{during}
@@ -322,11 +325,11 @@ steps:
       - {type: 'lab kill server3:/data/brick1/gv0', done: {any: [*down3, *two-down]}}
       - look: cat /mnt/gv0/{note}
         fails: true
-        # Whatever one tried to read.
+        # Any failed read counts.
         done: {any: [{seen: [{typed: {output: '*not connected*'}}]}, {seen: [{typed: {output: '*尚未连接*'}}]}]}
       - look: echo 1 > /mnt/gv0/{during}
         fails: true
-        # Whatever one tried to write or to make.
+        # Any failed write counts.
         done:
           any:
             - seen: [{process: {ended: {}}}, {process: {ended: {}}}, {typed: {line: '*>*', status: 1}}]
@@ -334,23 +337,26 @@ steps:
             - seen: [{typed: {output: '*cannot create*not connected*'}}]
     predict:
       - id: read
+        hints: [1]
         options: ['yes', 'no']
         is: 'no'
         answer: {shell: 'if cat /mnt/gv0/{note} > /dev/null 2>&1; then echo yes; else echo no; fi'}
       - id: write
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
         answer: {shell: 'if (echo 1 > /mnt/gv0/probe) 2> /dev/null; then echo yes; else echo no; fi'}
     checks:
       - *two-down
       - all:
-          # Without its client nothing can be read either.
+          # Reads would also fail if the client had died.
           - process: {who: 'mount:/mnt/gv0', is: up}
           - shell: {run: 'LC_ALL=C cat /mnt/gv0/{note}', status: 1, contains: Transport endpoint is not connected}
         as: refused
     mistakes:
       - when: {all: [{not: *up1}, *down2, *down3]}
         say: all-down
+        fix: lab start server1 server2 server3
         at_once: true
         make:
           - shell: lab kill server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0
@@ -369,7 +375,8 @@ steps:
         shell: |
           gluster --mode=script volume create gv1 replica 2 server1:/data/brick1/gv1 server2:/data/brick1/gv1 &&
           gluster volume start gv1 && mount -t glusterfs server1:/gv1 /mnt/gv1 && echo 0 > /mnt/gv1/{note}
-    # Either server may be the first. What is next follows from who is up, and from whose copy has noted that the other lacks a write.
+    # Either server may fail first. The next command follows from which bricks are up and which have
+    # pending counters.
     do:
       - type: lab kill server2
         done:
@@ -406,22 +413,24 @@ steps:
         done: {any: [{seen: [{typed: {output: '*Input/output error*'}}]}, {seen: [{typed: {output: '*输入/输出错误*'}}]}]}
     predict:
       - id: reads
+        hints: [1]
         options: [first, second, error]
         is: error
     checks:
       - shell: {run: 'LC_ALL=C cat /mnt/gv1/{note}', status: 1, contains: Input/output error}
         as: refused
-      - shell: {run: gluster volume heal gv1 info split-brain, contains: '/{note}'}
+      - volume: {name: gv1, online: 2, split_brain: '/{note}'}
         as: split
     mistakes:
       - &deleted
         when:
           all: [*alive1, *alive2, {process: {who: 'mount:/mnt/gv1', is: up}}, {file: {path: '/mnt/gv1/{note}', absent: true}}]
         say: deleted
+        restart: true
         at_once: true
         make:
           - shell: rm /mnt/gv1/{note}
-      # The copies tell it before the healer does.
+      # The files show this sooner than the self-heal daemon reports it.
       - when:
           all:
             - seen: [{process: {ended: {}}}, {process: {started: {role: brick}}}]
@@ -430,6 +439,7 @@ steps:
             - not: *written
             - shell: {run: '! grep -qx 0 /data/brick1/gv1/{note}'}
         say: healed-between
+        fix: lab kill server2
         at_once: true
         make:
           - shell: |
@@ -437,11 +447,13 @@ steps:
               echo {n} > /mnt/gv1/{note} && lab start server2
       - when: {all: [{not: *alive1}, {not: *alive2}, {not: *written}]}
         say: both-down
+        fix: lab start server2
         at_once: true
         make: [kill server1 server2]
-      # The other way round is as good.
+      # The opposite order works too.
       - when: {all: [*missed1, {not: *missed2}, {not: *alive1}, {not: *alive2}]}
         say: server1-next
+        fix: lab start server1
         at_once: true
         make:
           - shell: |
@@ -450,13 +462,14 @@ steps:
               lab kill server2
       - when: {all: [*missed1, {not: *missed2}, *alive2]}
         say: server1-first
+        fix: lab kill server2
         at_once: true
         make:
           - shell: |
               lab kill server1
               echo {n} > /mnt/gv1/{note}
 
-  # It is resolved: a person says which copy is right.
+  # The student chooses which copy to keep.
   - id: resolve
     points: 10
     setup:
@@ -470,7 +483,9 @@ steps:
           lab start server2
       - wait: {shell: {run: 'echo {m} > /mnt/gv1/{note}'}, within: 30s}
       - shell: lab start server1
-      - wait: {shell: {run: gluster volume heal gv1 info split-brain, contains: 'Number of entries in split-brain: 1'}, within: 60s}
+      - wait:
+          all: [{seen: [{volume: {split_brain: {volume: gv1}}}]}, {volume: {name: gv1, online: 2, split_brain: '/{note}'}}]
+          within: 60s
       - shell: umount /mnt/gv1 && mount -t glusterfs server1:/gv1 /mnt/gv1
     do:
       - gluster volume heal gv1 split-brain latest-mtime /{note}
@@ -482,13 +497,13 @@ steps:
         is: second
         answer: {shell: 'case "$(cat /mnt/gv1/{note})" in {n}) echo first;; {m}) echo second;; *) exit 1;; esac'}
     checks:
-      - shell: {run: "[ $(gluster volume heal gv1 info | grep -c '^Number of entries: 0$') = 2 ]"}
+      - volume: {name: gv1, online: 2, pending: false}
         as: zero
       - file: {path: '/mnt/gv1/{note}', equal: '{m}'}
       - all:
           - file: {path: '/data/brick1/gv1/{note}', on: server1, equal: '{m}'}
           - file: {path: '/data/brick1/gv1/{note}', on: server2, equal: '{m}'}
-          # Healing keeps the time of the write, which was before server1 came back.
+          # Healing preserves the time of the write, which was before server1 restarted.
           - not: &anew {shell: {run: 'cd /run/terrarium/world/servers/server2; for f in /data/brick1/gv1/{note} data/brick1/gv1/{note}; do [ $f -nt /run/gluster/vols/gv1/server1-data-brick1-gv1.pid ] || exit 1; done'}}
         as: equal
     mistakes:
@@ -500,10 +515,12 @@ steps:
                 - file: {path: '/data/brick1/gv1/{note}', on: server1, equal: '{n}'}
                 - file: {path: '/data/brick1/gv1/{note}', on: server2, equal: '{n}'}
         say: the-older
+        restart: true
         at_once: true
         make:
           - shell: gluster volume heal gv1 split-brain source-brick server1:/data/brick1/gv1 /{note}
-      - when: {shell: {run: gluster volume heal gv1 info split-brain, contains: 'Number of entries in split-brain: 1'}}
+      - when: {volume: {name: gv1, online: 2, split_brain: '/{note}'}}
         say: not-by-itself
+        fix: gluster volume heal gv1 split-brain latest-mtime /{note}
         make:
           - shell: gluster volume heal gv1

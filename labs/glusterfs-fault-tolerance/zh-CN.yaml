@@ -1,323 +1,309 @@
 title: GlusterFS：容错
 asks: 安装配置 GlusterFS，启动容错机制，将配置好的分布式文件系统挂载到 LXC 容器里
 about: |
-  三台服务器，一个卷，每个文件三份。你会照着 GlusterFS 手册的命令把它搭起来、挂载上，
-  然后真的杀掉一块 brick：读写会不会停？它恢复以后，缺的数据怎么补上？再坏一块又会怎样？
-  最后用两副本的卷亲手造一次**脑裂**（split-brain），再把它治好。
+  你将搭建一个 GlusterFS **卷**，即跨越三台服务器、每个文件保存三份的文件系统。每台服务器把自己的那一份存放在称为 **brick**（存储块）的目录中。随后你会杀掉一个 brick 进程，观察读写能否继续、它恢复后如何补齐数据，以及再坏一个会怎样。最后，在两副本的卷上制造并解决一次**脑裂**（split-brain）。
 
-  你的 shell 就在 server1 上；`lab on server2 命令` 是到 server2 上去执行。
+  你的 shell 在 server1 上，用 `ssh server2 COMMAND` 可以在 server2 上执行命令。
 
 steps:
   pool:
     title: 三台服务器组成存储池
     goal: |
-      让 server2 和 server3 加入你所在的 server1 的存储池。
+      把 server2 和 server3 加入 server1（你的 shell 所在的服务器）的**存储池**。
 
-      三台上都运行着管理进程 glusterd。
+      存储池是一组互相信任、可以共同提供卷的服务器。三台服务器上都已运行管理进程 glusterd。
     do:
       - 加入 server2。
       - 加入 server3。
-      - 看池里有谁。
+      - 列出存储池的成员。
     hints:
-      - '`gluster peer probe` 一次只加入一台；池里已经有谁，用 `gluster pool list` 看。'
-      - 存储池没有「主节点」，每台的 glusterd 都保存同一份配置。
+      - '`gluster peer probe` 每次加入一台服务器，`gluster pool list` 列出所有成员。'
+      - 存储池没有主节点，每个 glusterd 都保存相同的配置。
     debrief: |
-      每台服务器上有一个管理进程 **glusterd**，彼此相连，各存一份同样的配置：没有中心，没有元数据服务器，
-      也就没有单点故障。在哪一台上敲命令都一样。
+      每台服务器都运行 **glusterd**，它们彼此相连，保存相同的配置。没有主节点，也没有元数据服务器，因此不存在单点故障，在任何一台服务器上执行命令都可以。
 
-      *在真实的机器上*，每台先装 `glusterfs-server`、启动 glusterd，再放行彼此之间的 24007 和 49152 以上的端口。
-      这里的 `lab on server2 …`，在那里就是 `ssh server2 …`。
+      *在真实机器上*，需要在每台服务器上安装 `glusterfs-server`，启动 glusterd，并在服务器之间开放 24007 以及 49152 以上的端口。
     says:
-      three: server2 和 server3 都在存储池里，都是 Connected。
-      three-saw: 还差一台。
+      three: server2 和 server3 都已加入存储池并处于连接状态。
+      three-saw: 至少还有一台没有加入。
       three-look: '`gluster pool list`'
     predict:
       knows:
-        ask: 两条 probe 都在 server1 上敲。server2 也会知道 server3 吗？
-        options: {'yes': 知道, 'no': 不知道}
-        because: 成员名单会同步给池里的每一台。
+        ask: 两次 probe 都在 server1 上执行。server2 也会知道 server3 吗？
+        options:
+          'yes': 会
+          'no': 不会
+        because: 存储池的每个成员都会得知其他所有成员。
 
   create:
     title: 三副本的卷
     goal: |
-      建一个卷 `gv0`，每个文件存三份，三台服务器各出一块 **brick**，然后启动它。
+      创建并启动卷 `gv0`，让每个文件在三台服务器上各保存一份（即三个**副本**）。
 
-      一块 brick 就是某台服务器上的一个目录，这里用 /data/brick1/gv0。
+      服务器存放副本的目录称为 **brick**。这里每个 brick 的路径都是 /data/brick1/gv0。
     do:
-      - 建卷：三副本，三块 brick。
-      - 启动它。
-      - 看它的进程：每块 brick 有一个。
+      - 用三个 brick 创建三副本的卷。
+      - 启动卷。
+      - 查看卷的进程，每个 brick 各有一个。
     hints:
-      - '`replica 3` 的意思是：每三块 brick 一组，组里的内容一样。'
-      - 三份里坏一份，还剩两份，是多数。
+      - '`replica 3` 表示每三个 brick 为一组，内容完全相同。'
+      - 三个副本坏掉一个，剩下的两个仍然是多数。
     debrief: |
-      `gluster volume info gv0` 里写着 `1 x 3 = 3`：一组，每组三份。`start` 之后，每块 brick 有自己的进程 **glusterfsd**，
-      每台服务器还有一个自愈进程 glustershd。glusterd 只负责管理，读写数据不经过它。
+      `gluster volume info gv0` 显示 `1 x 3 = 3`，即一个副本组，含三个 brick。每个 brick 都有自己的进程 **glusterfsd**，每台服务器还运行一个自愈进程。glusterd 只负责管理，文件数据不经过它。
 
-      为什么不是两副本？两台互相看不见的时候，谁也不是多数，于是要么停，要么脑裂。最后两步你会亲眼看到。
+      为什么不用两个副本？两台服务器失去联系时，哪一台都不占多数：要么都停止服务，要么冒险接受互相冲突的写入。最后两步将演示这种情况。
     says:
       replica: gv0 是三副本的卷（1 x 3 = 3）。
-      replica-saw: 还不是这样。
+      replica-saw: gv0 不存在，或者不是这样的结构。
       replica-look: '`gluster volume info gv0`'
-      started: gv0 已经启动。
-      started-saw: 还没有启动。
+      started: gv0 已启动。
+      started-saw: 它还没有启动。
       started-look: '`gluster volume info gv0`'
-      taken: 'gv0 的目录已经是另一个卷的 brick。按 `Esc u` 重新开始这一步。'
-      marked: 'gv0 的目录曾是一个已删除的卷的 brick，要加上 force，`gluster` 才肯再用：`gluster volume create gv0 replica 3 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0 force`'
-      servers: 三块 brick 都在线，各在一台服务器上。
-      servers-saw: 还不是这样。
+      servers: 三个 brick 都在线，且位于不同的服务器上。
+      servers-saw: 有 brick 不在线，或者两个 brick 在同一台服务器上。
       servers-look: '`gluster volume status gv0`'
-      not-three: |
-        gv0 不是**三台服务器上的三个副本**。不写 `replica 3`，每个文件只有一份；只有两份，或者两份在同一台上，坏一台就没有多数了。
-        按 `Esc u` 重新开始这一步。
-      not-started: 卷建好了，还没有启动，brick 进程也就还没有：`gluster volume start gv0`
+      not-three: gv0 不是**三台服务器上的三个副本**。不写 `replica 3`，每个文件就只有一份；如果只有两个副本，或两个副本在同一台服务器上，坏一台就凑不够多数。
+      taken: gv0 要用的目录已经是另一个卷的 brick。
+      marked: 这些目录曾是某个已删除的卷的 brick。要再次使用，需要加上 `force`。
+      not-started: 卷已创建但没有启动，所以还没有 brick 进程。
     predict:
       room:
-        ask: 三块 brick 各 10 GB，用 `replica 3` 建的卷能装多少？
-        options: {'10': 10 GB, '15': 15 GB, '30': 30 GB}
-        against: 每个文件在三块 brick 上都要占地方。
-        because: 每个文件在三块 brick 上各存一份，所以只有一份的容量。
+        ask: 三个 brick 各 10 GB，使用 `replica 3` 时，卷能存放多少数据？
+        options:
+          '10': 10 GB
+          '15': 15 GB
+          '30': 30 GB
+        against: 每个文件在三个 brick 上都要占用空间。
+        because: 每个文件在三个 brick 上各存一份，所以卷的容量等于一个 brick 的容量。
       survives:
-        ask: 最多坏几台服务器，还能照常读**和写**？
-        options: {'0': '0', '1': '1', '2': '2'}
-        against: 写入要有三份里的多数。数一数还剩几份。
-        because: 写入要有多数（三份里的两份）。坏一台还有两份；坏两台就没有多数了。
+        ask: 最多坏几台服务器，卷仍然既可读**又**可写？
+        against: 写入需要三个副本中的多数，请数一数还剩几个。
+        because: 写入需要三个副本中的两个，所以只能坏一台。
 
   mount:
-    title: 挂载，写一个文件
-    goal: |
-      把卷挂载到 /mnt/gv0，在那里新建文件 `{note}`，随便写点什么。
+    title: 挂载并写入文件
+    goal: 把卷挂载到 /mnt/gv0，并在其中新建文件 `{note}`，写入一些内容。
     do:
-      - 挂载 gv0。
-      - 写一个文件。
-      - 看三块 brick 里有什么。
+      - 挂载卷。
+      - 写入文件。
+      - 查看三个 brick。
     hints:
-      - 写的时候，客户端（挂载进程）把数据同时发给三块 brick。
-      - 要写进 /mnt/gv0，不是写进 /data/brick1/gv0。
+      - 客户端（即为挂载点服务的进程）会把每次写入发给所有 brick。
+      - 请写到 /mnt/gv0，而不是 /data/brick1/gv0。
     debrief: |
-      挂载命令里的 server1 只用来取卷的配置；之后**客户端直接和三块 brick 通信**，复制是客户端做的。
+      挂载命令中的服务器只负责提供卷的配置。此后**客户端直接与三个 brick 通信**，副本也是由客户端生成的。
 
-      brick 里就是普通文件（「原始数据格式存储」），用 `ls`、`cat` 就能看。但是**只能看，不能写**：
-      绕过卷直接写 brick，别的副本不会有，卷也不知道。
+      brick 中是普通文件，可以用 `ls` 和 `cat` 查看，但**绝不要直接写 brick**：卷不知道这样的修改，也不会复制它。
 
-      *在真实的机器上*，挂载的那一台要装 `glusterfs-client`；它不必是服务器里的一台。
+      *在真实机器上*，安装 `glusterfs-client` 即可挂载卷，这台机器不必是存储池中的服务器。
     says:
-      mounted: /mnt/gv0 上挂载的是卷（fuse.glusterfs）。
-      mounted-saw: /mnt/gv0 上还没有挂载卷。
+      mounted: 卷已挂载到 /mnt/gv0（fuse.glusterfs）。
+      mounted-saw: 卷还没有挂载到 /mnt/gv0。
       mounted-look: '`mount`'
-      everywhere: '`{note}` 是通过卷写的，三块 brick 上都有。'
-      everywhere-saw: 还不是这样，或者里面什么也没有。
-      everywhere-look: '`for s in server1 server2 server3; do lab on $s cat /data/brick1/gv0/{note}; done`'
-      one-too-high: 卷挂在了 /mnt 上，高了一层，把 /mnt/gv0 挡住了。先卸下来：`cd; umount /mnt`
-      bound-the-brick: |
-        /mnt/gv0 上挂的是 **brick 的目录**，不是卷：写进去的东西只在这一台上，没有复制。这是最常见的错误之一。
-        `cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0`
-      another-volume: 那里挂载的是另一个卷，不是 gv0：`cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0`
-      not-through-the-volume: 文件没有经过卷：它是手工放进去的，卷什么也没有复制。先挂载好，再往 /mnt/gv0 里写一遍。
+      everywhere: '`{note}` 是通过卷写入的，三个 brick 上都有。'
+      everywhere-saw: 有的 brick 上没有它，或者它是空文件，或者它不是通过卷写入的。
+      everywhere-look: '`for s in server1 server2 server3; do ssh $s cat /data/brick1/gv0/{note}; done`'
+      one-too-high: 你把卷挂载到了 /mnt 而不是 /mnt/gv0，后者因此被遮住了。请先卸载。
+      bound-the-brick: 你挂载到 /mnt/gv0 的是 **brick 的目录**，而不是卷。写入的文件只在这台服务器上，没有副本。这是很常见的错误。
+      another-volume: /mnt/gv0 上挂载的是另一个卷，而这一步使用 gv0。
+      not-through-the-volume: 这个文件绕过了卷，所以没有被复制。请挂载卷，再到 /mnt/gv0 下重新写入。
     predict:
       copies:
-        ask: "`{note}` 会出现在几块 brick 上？"
-        options: {'1': '1', '2': '2', '3': '3'}
-        against: 建卷的那条命令里写着有几份。
-        because: replica 3：三块都有，内容一样。
+        ask: '`{note}` 会保存在几个 brick 上？'
+        against: 创建卷的命令中指定了副本数。
+        because: replica 3 表示三个 brick 的内容完全相同。
 
   kill-brick:
-    title: 杀掉一块 brick
+    title: 杀掉一个 brick
     goal: |
-      杀掉 {victim} 的 brick 进程，趁它不在，读一次、写一次。
+      杀掉 {victim} 的 brick 进程，然后在它停机期间进行读写。
 
-      卷挂载在 /mnt/gv0，里面有 `{note}`。
+      卷已挂载到 /mnt/gv0，其中有文件 `{note}`。
     do:
-      - 看 brick 进程：Y 表示在线，最后一列是 Pid。
-      - 杀掉 {victim} 的，和 `kill -9` 一样。
-      - 读一下 {note}。
-      - 写一个新文件。
-      - 看 {victim} 有什么。
+      - 查看 brick 进程：Y 表示在线，最后一列是 PID。
+      - 杀掉 {victim} 的 brick 进程，效果与 `kill -9` 相同。
+      - 读取文件。
+      - 写入新文件。
+      - 查看 {victim} 的 brick。
     hints:
-      - 要杀的是 glusterfsd（brick），不是 glusterd（管理进程）。
-      - '`gluster volume status gv0` 里，{victim} 那一行的 Y 应当变成 N。'
+      - 要杀掉的是 glusterfsd（brick 进程），而不是 glusterd（管理进程）。
+      - 在 `gluster volume status gv0` 中，{victim} 那一行应显示 N 而不是 Y。
     debrief: |
-      一块 brick 死了，读写照常：三份里的两份还是多数。杀掉的是**进程**，这才是故障。
-      `systemctl stop glusterd` 只会停掉管理进程，brick 照常服务，那样测不出容错。
+      一个 brick 停止后，读写仍然正常，因为三个中的两个仍是多数。验证容错必须杀掉 **brick 进程**；`systemctl stop glusterd` 说明不了问题，它只停止管理进程，brick 仍在提供服务。
 
-      你刚才写的内容，{victim} 没有收到。活着的两块 brick 都记下了它缺什么。下一步就来看，brick 怎样靠这种记录自动补上。
+      {victim} 错过了你的写入，另外两个 brick 已把这件事记录下来。下一步将依据这些记录进行修复。
     says:
-      missed: 活着的 brick 记下了 {victim} 缺什么。
+      missed: 存活的 brick 已记录了 {victim} 错过的写入。
       missed-saw: '{victim} 还没有错过任何写入。'
       missed-look: '`gluster volume heal gv0 info`'
-      deleted: 卷里已经没有 `{note}` 了。按 `Esc u` 重新开始这一步。
-      whole-server: |
-        你让 {victim} 整台停掉了，就像断了电。这一步只看它的 brick。先把服务器启动起来，再只杀 brick：
-        `lab start {victim}`
-      wrong-brick: |
-        有别的服务器的 brick 停了，而这一步只杀 {victim} 的那一块。先把它启动起来：
-        `lab start server1 server2 server3`
-      only-the-manager: |
-        你停的是 **glusterd**（管理进程），brick 进程 glusterfsd 还活着，数据照样写到了 {victim} 上。杀 brick 用：
-        `lab kill {victim}:/data/brick1/gv0`
-      nothing-written: brick 停了，可是你还没有趁它不在写点什么，这还**证明**不了容错：`echo {m} > /mnt/gv0/{during}`
+      deleted: '`{note}` 已不在卷中，而这一步需要它。'
+      whole-server: 你停止了整台 {victim}，相当于断电。这一步只应杀掉它的 brick 进程。请先启动服务器，再杀掉 brick。
+      wrong-brick: 另一台服务器的 brick 已停止。这一步只应杀掉 {victim} 的 brick，请先把其他 brick 重新启动。
+      only-the-manager: 你停止的是管理进程 **glusterd**。{victim} 上的 brick 进程 glusterfsd 仍在运行，照常接收数据。应当杀掉 brick 进程。
+      nothing-written: brick 已停止，但此后还没有写入，尚不能说明卷具备容错能力。
     predict:
       works:
-        ask: 死了一块 brick，还能读、能写吗？
-        options: {both: 都能，和平时一样, read: 只能读, none: 都不能}
-        against: 数一数还活着几份：是多数吗？
-        because: 三份里还有两份，是多数。
+        ask: 一个 brick 停止后，还能读写吗？
+        options:
+          both: 读写都正常
+          read: 只能读
+          none: 都不能
+        against: 请数一数还有几个副本可用，它们是否构成多数？
+        because: 三个副本中还有两个可用，构成多数。
       manager:
-        ask: 杀掉 {victim} 的 brick 进程以后，那里的 glusterd 还在吗？
-        options: {'yes': 还在, 'no': 不在了}
-        because: 它们是两个进程。glusterd 管配置，glusterfsd 管数据。
+        ask: 杀掉 {victim} 的 brick 进程后，它的 glusterd 还在运行吗？
+        options:
+          'yes': 还在
+          'no': 不在了
+        because: 它们是两个独立的进程：glusterd 负责管理，glusterfsd 负责读写数据。
 
   heal:
-    title: 恢复与自动修复
+    title: 恢复与自愈
     goal: |
-      重新启动 {victim} 的 brick，看缺的数据怎么自动补上。
+      重新启动 {victim} 的 brick，观察它如何补齐数据。
 
-      它停机期间错过了 `{during}`。不用手工复制，自愈进程会做。
+      它在停机期间错过了文件 `{during}`。不需要手动复制，自愈进程（self-heal daemon）会完成修复。
     do:
-      - 趁这块 brick 还停着，看谁记着 {victim} 错过了什么。（`/` 是缺了新文件名的目录。）
-      - 把缺的 brick 进程启动起来。
-      - 等 {during} 自愈完成，数字应全为 0。
-      - 看 {victim} 现在有什么。
+      - 趁 brick 还没启动，列出待修复的条目。`/` 是缺少新文件的那个目录。
+      - 启动已停止的 brick。
+      - 等 {during} 修复后，确认各计数都是 0。
+      - 查看 {victim} 的 brick。
     hints:
-      - '`heal info` 里，能列出条目的是哪几块 brick？'
-      - 自愈几秒钟内就会自己开始。
+      - 在 `heal info` 的输出中，哪些 brick 列出了条目？
+      - 修复会在几秒钟内自动开始。
     debrief: |
-      写入的时候，客户端在**写成功的** brick 上做记录（文件的扩展属性 `trusted.afr.gv0-client-N`，再加一个索引）：「N 号没有写到」。
-      brick 恢复后，自愈进程只看索引里的文件，从好的那份复制过去，然后清除记录。
-      只补错过的，不用扫描整个卷：「修复是以增量的方式在后台执行」。
+      某个 brick 错过写入时，客户端会在写入**成功**的 brick 上留下记录：一处在文件的扩展属性 `trusted.afr.gv0-client-N` 中，一处在索引中。该 brick 恢复后，自愈进程读取索引，从完好的副本复制其中列出的文件，再清除记录。所以修复是增量的，并且在后台进行。
 
-      先写，杀掉一块，读，趁它不在再写，让它恢复，等到没有要修复的条目：这样才算**证明**了容错。
+      至此你已验证了容错机制：故障期间卷照常工作，故障恢复后自动修复。
     says:
-      deleted: 卷里已经没有 `{during}` 了，也就没有什么可以自愈。按 `Esc u` 重新开始这一步。
-      healed: "{during} 被自愈了：从好的副本复制到了 {victim}。"
-      healed-saw: 还没有看到 {during} 被自愈。
+      deleted: '`{during}` 已不在卷中，没有可修复的内容了。'
+      healed: '{during} 已从完好的副本复制到 {victim}。'
+      healed-saw: '{during} 还没有修复。'
       healed-look: '`gluster volume heal gv0 info`'
-      zero: 没有要自愈的条目了，三块 brick 都是 0。
-      zero-saw: 还不是 0，或者有一块 brick 停着。
+      zero: 三个 brick 都在线，且没有待修复的条目。
+      zero-saw: 仍有条目待修复，或者有 brick 不在线。
       zero-look: '`gluster volume heal gv0 info`'
-      copied-by-hand: |
-        你亲手把文件复制进了 {victim} 的 brick。这一步要看的是**卷**自己怎么补，现在它没有什么可复制的了。
-        按 `Esc u` 重新开始这一步，只把 brick 启动起来。
+      copied-by-hand: 你手动把文件复制到了 {victim} 的 brick 中，**卷**就没有可修复的内容了。只需启动 brick 即可。
     predict:
       knows:
-        ask: 谁记着 {victim} 错过了什么？
-        options: {survivors: 活着的两块 brick, victim: 停掉的那块自己, nobody: 没有人，要全部比较一遍}
-        against: 要记下一次写入，写的时候必须在场。
-        because: 停掉的 brick 什么也记不了，是写成功的 brick 替它记的。
+        ask: '{victim} 错过的写入记录在哪里？'
+        options:
+          survivors: 在一直运行的两个 brick 上
+          victim: 在停机的那个 brick 上
+          nobody: 没有记录，必须逐个比较文件
+        against: brick 只能记录它收到的写入。
+        because: 已停止的 brick 无法记录，记录保存在写入成功的 brick 上。
 
   quorum:
-    title: 再坏一块
-    goal: |
-      杀掉三块 brick 里的**两块**。这时卷还能用吗？
+    title: 失去多数
+    goal: 杀掉三个 brick 中的**两个**。这时卷还能做什么？
     do:
-      - 杀掉一块。
-      - 再杀掉一块。
-      - 读一下 {note}。
-      - 试着写一个文件。
+      - 杀掉一个 brick。
+      - 再杀掉一个。
+      - 尝试读取。
+      - 尝试写入。
     hints:
-      - 剩下的那块 brick 明明有完整的一份。可是它怎么知道自己的那份是最新的？
-      - 多数（quorum）是三份里的两份。
+      - 剩下的 brick 有完整的副本，但它怎么知道自己的副本是最新的？
+      - 卷需要达到**法定数量**（quorum），即三个中的两个。
     debrief: |
-      只剩一份，不是多数，卷就**停止服务**：「传输端点尚未连接」（`Transport endpoint is not connected`）。
-      数据没有丢，另外两块里恢复任何一块，就又能用了。
+      一个副本达不到多数（即**法定数量**，quorum），所以卷停止服务，报 `Transport endpoint is not connected`。数据并没有丢失，只要再恢复一个 brick，卷就能继续工作。
 
-      这和 Raft 是同一个道理：少数派如果也接受写入，就可能出现两个「真相」。宁可停，不要错。
-      三副本的卷默认 `cluster.quorum-type auto`；两副本的卷默认没有这道保护，下一步就看看后果。
+      道理与 Raft 相同：如果少数派也接受写入，各副本就可能出现分歧。三副本的卷默认启用 `cluster.quorum-type auto`，两副本的卷则没有这层保护，下一步将演示其后果。
     says:
-      refused: 读 {note} 时报错：传输端点尚未连接（Transport endpoint is not connected）。
-      refused-saw: 还没有报这个错。
+      refused: 读取 {note} 失败，报「Transport endpoint is not connected」。
+      refused-saw: 读取还没有报这个错误。
       refused-look: '`cat /mnt/gv0/{note}`'
-      two-down: 三块 brick 里停了两块。
-      two-down-saw: 现在不是两块。到检查的时候，它们必须还停着。
+      two-down: 三个 brick 中有两个已停止。
+      two-down-saw: 检查时必须恰好有两个 brick 处于停止状态。
       two-down-look: '`gluster volume status gv0`'
-      all-down: |
-        三块全停了，那当然什么也不行。先把它们都启动，再留下一块不杀：
-        `lab start server1 server2 server3`
-      one-down: 只停了一块，剩下的两块还是多数，读写照常。再杀掉一块。
+      all-down: 三个 brick 都已停止，卷当然无法工作。请重新启动它们，然后只杀掉两个。
+      one-down: 只停止了一个 brick，另外两个仍是多数。请再杀掉一个。
     predict:
       read:
-        ask: 只剩一块 brick，还能读吗？
-        options: {'yes': 能, 'no': 不能}
-        because: 没有多数，谁也不知道这一份是不是最新的。
+        ask: 只剩一个 brick 时，卷还能读吗？
+        options:
+          'yes': 能
+          'no': 不能
+        because: 达不到多数，客户端就无法确定这个副本是不是最新的。
       write:
-        ask: 只剩一块 brick，还能写吗？
-        options: {'yes': 能, 'no': 不能}
-        because: 没有多数，不接受写入。
+        ask: 只剩一个 brick 时，卷还能写吗？
+        options:
+          'yes': 能
+          'no': 不能
+        because: 只有多数 brick 可用时才接受写入。
 
   split-brain:
-    title: 造一次脑裂
+    title: 制造脑裂
     goal: |
-      让 server1 和 server2 **轮流**出故障，每次都趁只剩一台的时候写一次 `{note}`。
+      让 server1 和 server2 **轮流**故障，每次只剩一台运行时都写一次 `{note}`。
 
-      三副本的 gv0 会拒绝这样的写入，所以这里换成了新卷 gv1：只有两副本，就在这两台上。它挂载在 /mnt/gv1，里面的 `{note}` 是 0。
+      三副本的卷会拒绝这样的写入，所以这一步改用只有两个副本的 gv1。它已挂载到 /mnt/gv1，其中 `{note}` 的内容是 0。
     do:
-      - 一台服务器整台停机。
-      - 写一次。
-      - 把刚写入的那台也停掉。
-      - 把漏写的那台启动起来。
-      - 等客户端连上后，再写一次。
-      - 把两台都修好。
-      - 等发现脑裂后，重新挂载，清掉客户端缓存。
-      - 读一下 {note}。
+      - 停止一整台服务器。
+      - 写入文件。
+      - 再停止收到写入的那台服务器。
+      - 启动错过写入的那台服务器。
+      - 等客户端重新连上后，再写一次。
+      - 启动两台服务器。
+      - 等冲突被发现后，重新挂载以清除客户端缓存。
+      - 读取文件。
     hints:
-      - server1 记着「server2 少写了一次」，server2 记着「server1 少写了一次」。听谁的？
-      - 两次写入之间，两块 brick 不能同时活着，否则自愈就抢先做完了。
+      - 两台服务器都记录着对方错过了一次写入，该以谁为准？
+      - 两次写入之间，两个 brick 不能同时运行，否则自愈进程会先把文件修复。
     debrief: |
-      两份副本**都说对方是旧的**：各有一次对方没有的写入，谁也说不清哪份对。这就是脑裂（split-brain）。
-      GlusterFS 不会替你选，读这个文件就报错「输入/输出错误」（`Input/output error`），要由人来决定。
+      两个副本各有一次对方没有的写入，并且**互相把对方标记为待修复**，这就是**脑裂**（split-brain）。GlusterFS 不会猜测哪个副本正确：在管理员作出选择之前，读取会报 `Input/output error`。
 
-      所以 `gluster volume create … replica 2` 会警告你。只想存两份数据，又要避免脑裂，可以加一个仲裁（arbiter）：它只存记录，不存数据。（这里没有仲裁。）
+      所以 `gluster volume create … replica 2` 会给出警告。如果只想保存两份数据又要避免脑裂，可以增加一个仲裁 brick（arbiter），它只保存元数据，不保存文件内容。
     says:
-      split: '{note} 发生了脑裂。'
-      split-saw: 还没有脑裂。
+      split: '{note} 处于脑裂状态。'
+      split-saw: 它还没有发生脑裂。
       split-look: '`gluster volume heal gv1 info split-brain`'
-      refused: 读 {note} 时报错：输入/输出错误（Input/output error）。
-      refused-saw: 还没有报这个错。
+      refused: 读取 {note} 失败，报「Input/output error」。
+      refused-saw: 读取还没有报这个错误。
       refused-look: '`cat /mnt/gv1/{note}`'
-      deleted: 卷里已经没有 `{note}` 了；重新建一个同名文件，就没有原来的记录可比。如果只是改了名，改回来就行；否则按 `Esc u` 重新开始这一步。
-      healed-between: |
-        两台同时在线，缺的那次写入已经自动补上，两份又一样了。刚写入的那一台，要在另一台恢复**之前**停机。
-        再来一次：`lab kill server2`
-      both-down: 两台都停了，写不进去。先启动其中一台，再写：`lab start server2`
-      server1-next: 两台都停了，刚才写的内容只在 server2 上。先恢复没有收到的 server1：`lab start server1`
-      server1-first: 刚才写的内容只在 server2 上，server1 没有收到。现在轮到 server2 停机：`lab kill server2`
+      deleted: '`{note}` 已不在卷中，新建的同名文件没有原来的修改记录。如果只是改了名，改回来即可。'
+      healed-between: 两台服务器曾同时运行，错过的写入已被修复。收到写入的服务器必须在另一台恢复**之前**停止。请再试一次。
+      both-down: 两台服务器都已停止，无法写入。请先启动一台，再写入。
+      server1-next: 两台服务器都已停止，只有 server2 有你的写入。现在请启动错过写入的 server1。
+      server1-first: 只有 server2 有你的写入，server1 错过了它。现在请停止 server2。
     predict:
       reads:
-        ask: 两台都修好以后，`cat /mnt/gv1/{note}` 得到什么？
-        options: {first: 先写的内容, second: 后写的内容, error: 报错：输入/输出错误（Input/output error）}
-        against: 两份都说对方是旧的，谁能决定？
-        because: 两份都说对方是旧的，GlusterFS 不会替你选。
+        ask: 两台服务器都恢复后，`cat /mnt/gv1/{note}` 得到什么？
+        options:
+          first: 先写入的值
+          second: 后写入的值
+          error: 错误（Input/output error）
+        against: 两个副本都认为对方已过时，客户端该如何选择？
+        because: 两个副本互相标记为待修复，卷不会擅自选择。
 
   resolve:
-    title: 治好脑裂
+    title: 解决脑裂
     goal: |
-      决定 `{note}` 的哪一份是对的：选**修改时间最晚**的那份。
+      决定保留 `{note}` 的哪个副本：选择**最后修改**的那个。
 
-      gv1 已经重新建好，`{note}` 正处于脑裂：server1 上是 {n}（先写的），server2 上是 {m}（后写的）。它不会自己恢复。
+      gv1 已重新创建，其中 `{note}` 处于脑裂状态：server1 上是先写入的 {n}，server2 上是后写入的 {m}。自愈进程无法修复这种情况。
     do:
-      - 按最后修改的时间来选。
-      - 读一下 {note}。
-      - 确认没有待修复的文件。
+      - 按修改时间选择副本。
+      - 读取文件。
+      - 确认没有待修复的条目。
     hints:
-      - 另外两种选法：`bigger-file`（大的那份）、`source-brick 主机:/路径`（指定哪一块）。
-      - 路径是从卷的根写起的：`/{note}`。
-    debrief: |
-      选定一份，另一份就被它盖掉：**治脑裂总要丢掉一份**，只能事先防止它发生：
-      三副本，或者两副本加仲裁，让少数派停下来。这也正是 Raft 用多数派的原因。
+      - 另外两种策略是 `bigger-file` 和 `source-brick HOST:/PATH`，这一步用不到。
+      - 路径从卷的根目录算起，例如 `/{note}`。
+    debrief: 保留一个副本，另一个就会被覆盖，所以**解决脑裂总会丢失一部分写入**。根本的办法是预防：使用三个副本，或者两个副本加一个仲裁 brick，让少数派拒绝写入。Raft 要求多数同意也是同样的道理。
     says:
-      deleted: 卷里已经没有 `{note}` 了，也就没有什么可选的。按 `Esc u` 重新开始这一步。
-      equal-saw: 还不是这样，或者是后来重新写的。
-      zero: gv1 没有待自愈的条目，也没有脑裂。
-      zero-saw: 还不是 0。
+      deleted: '`{note}` 已不在卷中，没有需要解决的脑裂了。'
+      zero: gv1 没有脑裂，也没有待修复的条目。
+      zero-saw: 仍有条目待修复，或者有 brick 不在线。
       zero-look: '`gluster volume heal gv1 info`'
-      equal: 两块 brick 上都是 {m}，就是最后写的那份。
-      equal-look: '`lab on server1 cat /data/brick1/gv1/{note}`，`lab on server2 cat /data/brick1/gv1/{note}`'
-      the-older: |
-        最后写的那份已经没法选了：选的是另一份，或者后来又有改动。再写一遍 {m} 也找不回来。
-        按 `Esc u` 重新开始这一步，用 `latest-mtime`。
-      not-by-itself: 还是脑裂。自愈进程也不知道哪份对，要你来定：`gluster volume heal gv1 split-brain latest-mtime /{note}`
+      equal: 两个 brick 上都是后写入的 {m}。
+      equal-saw: 两个副本不一致，或者文件是被重写而不是被修复的。
+      equal-look: '`ssh server1 cat /data/brick1/gv1/{note}`, `ssh server2 cat /data/brick1/gv1/{note}`'
+      the-older: 已经无法选择最后修改的副本了：你保留了另一个，或者之后又修改过文件。重新写入 {m} 并不等于恢复。应当使用 `latest-mtime`。
+      not-by-itself: 文件仍处于脑裂状态。自愈进程无法选择副本，必须由你来决定。
     predict:
       wins:
-        ask: 用 latest-mtime，最后 {note} 的内容是什么？
-        options: {first: '{n}（先写的）', second: '{m}（后写的）'}
-        because: 修改时间最晚的是后写的那份。
+        ask: 选择 latest-mtime 后，{note} 的内容是什么？
+        options:
+          first: '{n}（先写入的）'
+          second: '{m}（后写入的）'
+        because: 修改时间最晚的副本保存着最后一次写入。

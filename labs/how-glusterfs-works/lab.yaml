@@ -5,7 +5,7 @@ picture: volume
 world: {}
 vars:
   fruit: [plum, cherry, mango, kiwi, fig, olive, melon, quince]
-  # Names that belong to the third brick of three; which server that is differs from student to student.
+  # Names that hash to the third of three bricks. Its server differs between students.
   name: [cherry, melon, grape, orange, banana, almond, tea, pepper, carrot, potato, corn, millet]
   third: [server1, server2, server3]
   # NAME.txt belongs to the second brick of three, NAME.old to the first.
@@ -15,22 +15,16 @@ vars:
   m: {from: 500, to: 999}
 
 steps:
-  # One directory tree out of the directories of three servers, and nobody who keeps a list.
+  # Three bricks form one namespace without a metadata server.
   - id: namespace
     points: 10
     setup:
       - &wipe
-        shell: |
-          for m in gv0 gv1; do while umount /mnt/$m 2>/dev/null || umount -l /mnt/$m 2>/dev/null; do :; done; rm -rf /mnt/$m; done
-          lab start server1 server2 server3
-          fourth=/run/terrarium/world/servers/server4; [ ! -e $fourth ] || lab start server4
-          for s in server1 server2 server3; do lab on $s systemctl start glusterd; done
-          for v in $(gluster volume list); do
-            gluster --mode=script volume stop $v force; gluster --mode=script volume delete $v
-          done > /dev/null 2>&1
-          [ ! -e $fourth ] || { gluster --mode=script peer detach server4; lab kill server4; rm -rf $fourth; } > /dev/null 2>&1
-          for s in server1 server2 server3; do lab on $s sh -c 'rm -rf /data/* /srv/handle; mkdir -p /data/brick1 /data/brick2'; done
-          mkdir -p /mnt/gv0 /mnt/gv1
+        reset:
+          unmount: [/mnt/gv0, /mnt/gv1]
+          volumes: true
+          empty: [/data/brick1, /data/brick2, /mnt/gv0, /mnt/gv1]
+          remove: [/srv/handle]
       - &pool
         shell: gluster peer probe server2 && gluster peer probe server3
       - &spread
@@ -39,11 +33,12 @@ steps:
           gluster volume start gv0
     do:
       - type: mount -t glusterfs server1:/gv0 /mnt/gv0
-        done: &mounted {shell: {run: "grep -q ':/gv0 /mnt/gv0 fuse.glusterfs ' /proc/mounts"}, as: mounted}
+        done: &mounted {mount: {at: /mnt/gv0, volume: gv0}, as: mounted}
       - for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i > /mnt/gv0/{fruit}$i; done
-      - look: for s in server1 server2 server3; do echo $s; lab on $s ls /data/brick1/gv0; done
+      - look: for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done
     predict:
       - id: share
+        hints: [1]
         options: [all, some, none]
         is: some
         answer:
@@ -59,13 +54,15 @@ steps:
       - shell: {run: "all=$(for s in server1 server2 server3; do lab on $s ls /data/brick1/gv0; done | sort); [ $(echo \"$all\" | wc -l) -ge 12 ] && [ -z \"$(echo \"$all\" | uniq -d)\" ]"}
         as: once
     mistakes:
-      - when: {shell: {run: "grep ' /mnt/gv0 ' /proc/mounts | grep -qv fuse.glusterfs"}}
+      - when: {all: [{mount: {at: /mnt/gv0}}, {not: {mount: {at: /mnt/gv0, type: fuse.glusterfs}}}]}
         say: bound-the-brick
+        fix: cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         at_once: true
         make:
           - shell: mount --bind /data/brick1/gv0 /mnt/gv0 && for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i > /mnt/gv0/{fruit}$i; done
-      - when: {shell: {run: "grep ' /mnt/gv0 fuse.glusterfs ' /proc/mounts | grep -qv :/gv0"}}
+      - when: {all: [{mount: {at: /mnt/gv0, type: fuse.glusterfs}}, {not: *mounted}]}
         say: another-volume
+        fix: cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         at_once: true
         make:
           - shell: |
@@ -74,26 +71,29 @@ steps:
       - when:
           all:
             - shell: {run: ls /mnt/gv0 | grep .}
-            - not: {shell: {run: "grep -q ' /mnt/gv0 ' /proc/mounts"}}
+            - not: {mount: {at: /mnt/gv0}}
         say: not-mounted
+        restart: true
         make:
           - shell: for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i > /mnt/gv0/{fruit}$i; done
-      # No hash puts them all in one place.
+      # The hash never puts all twelve on one brick.
       - when: {shell: {run: "for s in server1 server2 server3; do [ $(lab on $s ls /data/brick1/gv0 | wc -l) -ge 12 ] && exit 0; done; exit 1"}}
         say: into-the-brick
+        restart: true
         at_once: true
         make:
           - shell: mount -t glusterfs server1:/gv0 /mnt/gv0 && for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i > /data/brick1/gv0/{fruit}$i; done
-      # What came through the volume has a second name below .glusterfs.
+      # A file written through the volume has a second link under .glusterfs.
       - when:
           shell:
             run: |
               for s in server1 server2 server3; do
                 f=$(lab on $s find /data/brick1/gv0 -maxdepth 1 -type f -links 1)
-                [ -z "$f" ] || { echo lab on $s rm $f; exit 0; }
+                [ -z "$f" ] || { echo ssh $s rm $f; exit 0; }
               done
               exit 1
         say: put-there
+        fix: '{saw:output}'
         at_once: true
         make:
           - shell: |
@@ -101,13 +101,13 @@ steps:
               for s in server1 server2; do lab on $s test -e /data/brick1/gv0/{fruit}3 || lab on $s touch /data/brick1/gv0/{fruit}3; done
       - when:
           all:
-            - shell: {run: "grep -q ' /mnt/gv0 fuse.glusterfs ' /proc/mounts"}
+            - mount: {at: /mnt/gv0, type: fuse.glusterfs}
             - shell: {run: "n=$(ls /mnt/gv0 | wc -l); [ $n -gt 0 ] && [ $n -lt 12 ]"}
         say: too-few
         make:
           - shell: mount -t glusterfs server1:/gv0 /mnt/gv0 && echo 1 > /mnt/gv0/{fruit}1
 
-  # The hash of a name and the ranges of the bricks say where it goes: predicted, then looked at.
+  # The student predicts a file's brick from its hash and the layout.
   - id: hash
     points: 20
     setup:
@@ -121,19 +121,21 @@ steps:
     do:
       - look: lab hash {name}
       - look: lab hash {name} /mnt/gv0
-        # Of whatever name.
+        # Any name counts.
         done: {any: [{seen: [{typed: {output: '*<- here*'}}]}, {seen: [{typed: {output: '*glusterfs.dht=0x*'}}]}]}
       - look: gluster volume info gv0 | grep Brick
       - echo {n} > /mnt/gv0/{name}
-      - look: for s in server1 server2 server3; do echo $s; lab on $s ls /data/brick1/gv0; done
+      - look: for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done
     predict:
       - id: where
+        hints: [1]
         options: [server1, server2, server3]
         is: '{third}'
         answer:
           shell: |
             for s in server1 server2 server3; do lab on $s test -e /data/brick1/gv0/{name} && echo $s && exit; done; exit 1
       - id: temporary
+        hints: [2]
         options: ['yes', 'no']
         is: 'yes'
         answer:
@@ -141,7 +143,7 @@ steps:
             one() { getfattr -n dht.file.hashed-subvol.$1 --only-values /mnt/gv0; }
             if [ "$(one {name})" = "$(one .{name}.x7Qf2a)" ]; then echo yes; else echo no; fi
     checks:
-      # The times that a client sent along; what was put there by hand has none.
+      # Only files written through a client have this attribute.
       - shell: {run: 'lab on {third} getfattr -n trusted.glusterfs.mdata /data/brick1/gv0/{name}'}
         as: through
       - shell: {run: '[ "$(for s in server1 server2 server3; do lab on $s test -e /data/brick1/gv0/{name} && echo $s; done)" = {third} ]'}
@@ -152,25 +154,27 @@ steps:
             - shell: {run: 'for s in server1 server2 server3; do [ $s != {third} ] && lab on $s test -e /data/brick1/gv0/{name} && exit 0; done; exit 1'}
             - all:
                 - file: {path: '/mnt/gv0/{name}'}
-                - not: {shell: {run: "grep -q ' /mnt/gv0 fuse.glusterfs ' /proc/mounts"}}
+                - not: {mount: {at: /mnt/gv0, type: fuse.glusterfs}}
         say: elsewhere
+        restart: true
         at_once: true
         make:
           - shell: |
               wrong=$(for s in server1 server2 server3; do [ $s = {third} ] || echo $s; done | head -n 1)
               lab on $wrong sh -c 'echo {n} > /data/brick1/gv0/{name}'
 
-  # A rename changes the hash, not the place: a link-to file says where the data is.
+  # A rename changes the hash but moves no data, so a link-to file is created.
   - id: link-to
     points: 15
     setup: [*wipe, *pool, *spread, *mount, {shell: 'echo {n} > /mnt/gv0/{note}.txt'}]
     do:
       - look: lab hash {note}.old /mnt/gv0
       - mv /mnt/gv0/{note}.txt /mnt/gv0/{note}.old
-      - look: for s in server1 server2; do echo $s; lab on $s ls -l /data/brick1/gv0; done
+      - look: for s in server1 server2; do echo $s; ssh $s ls -l /data/brick1/gv0; done
       - look: getfattr --absolute-names -n trusted.glusterfs.dht.linkto -e text /data/brick1/gv0/{note}.old
     predict:
       - id: data
+        hints: [1]
         options: [stay, move]
         is: stay
         answer:
@@ -186,11 +190,13 @@ steps:
     mistakes:
       - when: {shell: {run: 'cd /mnt/gv0 && ! [ -e {note}.txt ] && ! [ -e {note}.old ] && grep -lx {n} *'}}
         say: other-name
+        fix: mv /mnt/gv0/{saw:output} /mnt/gv0/{note}.old
         at_once: true
         make:
           - shell: mv /mnt/gv0/{note}.txt /mnt/gv0/{note}.bak
       - when: {all: [{process: {who: 'mount:/mnt/gv0', is: up}}, {file: {path: '/mnt/gv0/{note}.txt', absent: true}}, {file: {path: '/mnt/gv0/{note}.old', absent: true}}]}
         say: removed
+        restart: true
         at_once: true
         make:
           - shell: rm /mnt/gv0/{note}.txt
@@ -199,6 +205,7 @@ steps:
             - shell: {run: '[ -s /data/brick1/gv0/{note}.old ]'}
             - file: {path: '/mnt/gv0/{note}.txt', absent: true}
         say: copied
+        restart: true
         at_once: true
         make:
           - shell: cp /mnt/gv0/{note}.txt /mnt/gv0/{note}.old && rm /mnt/gv0/{note}.txt
@@ -207,15 +214,16 @@ steps:
             - file: {path: '/data/brick1/gv0/{note}.old', on: server2}
             - file: {path: '/data/brick1/gv0/{note}.old', on: server1, absent: true}
         say: in-the-brick
+        restart: true
         make:
           - shell: lab on server2 mv /data/brick1/gv0/{note}.txt /data/brick1/gv0/{note}.old
 
-  # What is on a brick: plain files, each with a second name by its gfid.
+  # A brick stores plain files, each with a hard link named after its gfid.
   - id: gfid
     points: 10
     setup: [*wipe, *pool, *spread, *mount, {shell: 'echo {n} > /mnt/gv0/{note}.txt'}]
     do:
-      - look: lab on server2 ls -li /data/brick1/gv0
+      - look: ssh server2 ls -li /data/brick1/gv0
       - look: getfattr --absolute-names -n glusterfs.gfid.string /mnt/gv0/{note}.txt
     predict:
       - id: links
@@ -225,7 +233,7 @@ steps:
         options: ['yes', 'no']
         is: 'no'
     checks:
-      # Who tries what the question asks has only the second name left, and what is in it.
+      # If the student tried the `rm` from the question, only the second link is left.
       - &handle
         shell:
           run: |
@@ -246,9 +254,9 @@ steps:
         make:
           - shell: echo /data/brick1/gv0/.glusterfs > /srv/handle
     solve:
-      - lab on server2 find /data/brick1/gv0/.glusterfs -samefile /data/brick1/gv0/{note}.txt > /srv/handle
+      - ssh server2 find /data/brick1/gv0/.glusterfs -samefile /data/brick1/gv0/{note}.txt > /srv/handle
 
-  # The volume grows while it is in use: new ranges, and the files that now belong elsewhere move.
+  # Adding a brick online: new ranges, then a rebalance.
   - id: grow
     points: 15
     setup:
@@ -260,14 +268,15 @@ steps:
       - shell: for i in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24; do echo $i > /mnt/gv0/{fruit}$i || exit 1; done
     do:
       - type: gluster volume add-brick gv0 server3:/data/brick1/gv0
-        done: &three-bricks {shell: {run: gluster volume info gv0, contains: 'Number of Bricks: 3'}, as: three}
-      # Once files have moved there is nothing to see.
+        done: &three-bricks {volume: {name: gv0, bricks: 3}, as: three}
+      # The empty range is gone once files have moved.
       - look: lab hash {fruit}1 /mnt/gv0
         done: &moved {seen: {events: [{volume: {moved: {volume: gv0}}}], never: [&deleted {volume: {deleted: {volume: gv0}}}]}, as: moved}
       - {type: gluster volume rebalance gv0 start, done: *moved}
       - {look: gluster volume rebalance gv0 status, after: *moved}
     predict:
       - id: fresh
+        hints: [1]
         options: ['yes', 'no']
         is: 'no'
       - id: mount
@@ -283,52 +292,57 @@ steps:
     mistakes:
       - when: {seen: [*deleted]}
         say: made-anew
+        restart: true
         at_once: true
         make:
           - shell: gluster --mode=script volume stop gv0 && gluster --mode=script volume delete gv0
       - when:
           all:
-            - shell: {run: gluster volume info gv0, contains: 'Number of Bricks: 3'}
+            - volume: {name: gv0, bricks: 3}
             - shell: {run: 'gluster volume rebalance gv0 status', contains: fix-layout}
         say: layout-only
+        fix: gluster volume rebalance gv0 start
         at_once: true
         make:
           - shell: gluster volume add-brick gv0 server3:/data/brick1/gv0 && gluster volume rebalance gv0 fix-layout start
           - wait: {shell: {run: gluster volume rebalance gv0 status, contains: fix-layout completed}, within: 30s}
       - when:
           all:
-            - shell: {run: gluster volume info gv0, contains: 'Number of Bricks: 3'}
+            - volume: {name: gv0, bricks: 3}
             - shell: {run: gluster volume rebalance gv0 status, status: 1}
         say: not-rebalanced
+        fix: gluster volume rebalance gv0 start
         make:
           - shell: gluster volume add-brick gv0 server3:/data/brick1/gv0
 
-  # One write, followed through the translators down to three disks.
+  # One write, traced through the translators to three disks.
   - id: path
     points: 15
     setup: [*wipe, *pool]
     do:
       - type: gluster volume create gv1 replica 3 server1:/data/brick2/gv1 server2:/data/brick2/gv1 server3:/data/brick2/gv1
-        done: &replica {shell: {run: gluster volume info, contains: 1 x 3 = 3}, as: replica}
+        done: &replica {volume: {replica: 3, bricks: 3}, as: replica}
       - type: gluster volume start gv1
-        done: {shell: {run: gluster volume info, contains: 'Status: Started'}}
+        done: {volume: {is: started}}
       - type: mount -t glusterfs server1:/gv1 /mnt/gv1
         done: {shell: {run: grep fuse.glusterfs /proc/mounts}}
       - {type: lab speed 0.1, done: {seen: [&slower {clock: {frozen: false}}]}}
-      # Whatever was written.
+      # Any value counts.
       - type: echo {n} > /mnt/gv1/{name}
         done: {seen: [*slower, &begun {volume: {step: {request: $r, layer: write-behind}}}, &written {volume: {step: {request: $r, layer: posix}}}]}
       - {type: lab speed 1, done: {seen: [*slower, &back {clock: {speed: 1.0}}]}}
     predict:
       - id: three
+        hints: [1]
         options: [dht, afr, client, posix]
         is: afr
       - id: by-server1
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
     checks:
       - *replica
-      # At full speed there is nothing to follow. It is told whenever the speed changes.
+      # A write at full speed cannot be followed. Each change of speed is a clock event.
       - &way
         any:
           - seen: [*slower, *begun, *written, *back]
@@ -337,19 +351,22 @@ steps:
     mistakes:
       - when: {all: [{seen: [*back, *begun]}, {not: *way}]}
         say: too-fast
+        fix: lab speed 0.1
         make:
           - shell: |
               gluster volume create tri replica 3 server1:/data/tri server2:/data/tri server3:/data/tri && gluster volume start tri &&
               mount -t glusterfs server1:/tri /mnt/gv1 && lab speed 0.1 && lab speed 1 && echo {n} > /mnt/gv1/{name}
-      - when: {shell: {run: "gluster volume info | grep '^Number of Bricks' | grep -v ' 1 x 3 = 3'"}}
+      - when: {all: [{volume: {}}, {not: *replica}]}
         say: not-three
+        restart: true
         at_once: true
         make:
           - shell: |
               gluster volume create gv1 server1:/data/brick2/gv1 server2:/data/brick2/gv1 server3:/data/brick2/gv1 &&
               gluster volume start gv1 && mount -t glusterfs server1:/gv1 /mnt/gv1 && echo {n} > /mnt/gv1/{name}
-      - when: {shell: {run: '! gluster volume info | grep ^Volume && getfattr -n trusted.glusterfs.volume-id /data/brick2/gv1'}}
+      - when: {all: [{not: {volume: {}}}, {shell: {run: getfattr -n trusted.glusterfs.volume-id /data/brick2/gv1}}]}
         say: marked
+        fix: gluster volume create gv1 replica 3 server1:/data/brick2/gv1 server2:/data/brick2/gv1 server3:/data/brick2/gv1 force
         at_once: true
         make:
           - shell: gluster volume create gv1 server1:/data/brick2/gv1 server2:/data/brick2/gv1 server3:/data/brick2/gv1 && gluster --mode=script volume delete gv1
@@ -358,12 +375,13 @@ steps:
             - file: {path: '/data/brick2/gv1/{name}', on: server1}
             - file: {path: '/data/brick2/gv1/{name}', on: server2, absent: true}
         say: past-the-volume
+        restart: true
         make:
           - shell: |
               gluster volume create gv1 replica 3 server1:/data/brick2/gv1 server2:/data/brick2/gv1 server3:/data/brick2/gv1 &&
               gluster volume start gv1 && mount --bind /data/brick2/gv1 /mnt/gv1 && echo {n} > /mnt/gv1/{name}
 
-  # Who notes what a dead copy missed, and in which counter.
+  # The pending counters that record a missed write.
   - id: pending
     points: 15
     setup:
@@ -384,13 +402,15 @@ steps:
         done: &noted
           shell: {run: "[ $(for s in server1 server2 server3; do lab on $s getfattr -d -m trusted.afr.gv1 -e hex /data/brick2/gv1/{name}; done | grep =0x | grep -vc =0x00000000) = 2 ]"}
           as: noted
-      # Who ends the whole server has ended its brick: no line names it alone.
-      - look: for s in server{1..3}; do echo $s; lab on $s getfattr --absolute-names -d -m trusted.afr -e hex /data/brick2/gv1/{name} | sed -n /client/p; done
+      # Stopping the whole server also stops its brick, so no command names the server alone.
+      - look: for s in server{1..3}; do echo $s; ssh $s getfattr --absolute-names -d -m trusted.afr -e hex /data/brick2/gv1/{name} | sed -n /client/p; done
     predict:
       - id: where
+        hints: [1]
         options: [survivors, victim, all]
         is: survivors
       - id: counter
+        hints: [2]
         options: [data, metadata, entry]
         is: data
         answer:
@@ -411,6 +431,7 @@ steps:
             - all: [&down2 {process: {who: 'server2:/data/brick2/gv1', is: down}}, &down3 {process: {who: 'server3:/data/brick2/gv1', is: down}}]
             - all: [{process: {who: '{victim}:/data/brick2/gv1', is: up}}, {any: [*down2, *down3]}]
         say: another-brick
+        fix: lab start server1 server2 server3
         at_once: true
         make: ['kill server1:/data/brick2/gv1']
       - when:
@@ -418,9 +439,11 @@ steps:
             - process: {who: '{victim}/glusterd', is: down}
             - process: {who: '{victim}:/data/brick2/gv1', is: up}
         say: only-the-manager
+        fix: lab kill {victim}:/data/brick2/gv1
         make:
           - shell: lab on {victim} systemctl stop glusterd && echo {m} > /mnt/gv1/{name}
       - when: {all: [{process: {who: '{victim}:/data/brick2/gv1', is: down}}, {process: {who: 'mount:/mnt/gv1', is: up}}, {not: *noted}]}
         say: nothing-missed
+        fix: echo {m} > /mnt/gv1/{name}
         make:
           - shell: "lab kill '{victim}:/data/brick2/gv1' && chmod 600 /mnt/gv1/{name}"

@@ -1,368 +1,447 @@
 title: A union file system as LXC image service
-asks: Use a union file system to serve images to LXC
+asks: Use a union file system to provide images for LXC
 about: |
-  Ten containers, ten copies of almost the same system? Here a union file system lets them share **one** image:
-  the image is read-only, and each container has a writable layer of its own on top.
-  The homework's own commands stand here word for word, with a few more to start and to look. You will also take its two wrong turns (the image alone and
-  read-only; the image writable) and see what is wrong with them.
+  Ten containers should not need ten copies of almost the same system. With a union file system,
+  they share **one** read-only image, and each has its own writable layer on top. The directories
+  that a union stacks are called **branches** or layers.
+
+  This lab uses the commands from the homework, plus a few to start and inspect containers. You will
+  also try two approaches that do not work, a read-only image alone and a writable image, and see
+  why they fail.
 
 steps:
   image:
     title: 'The image: the container aufstest1'
     goal: |
-      Make the container aufstest1, our image, and note its fingerprint **by the very command that is offered**.
+      Create the container aufstest1, whose root file system will be our **image**. Record its
+      checksum with **exactly the command shown**.
 
-      Every later step makes it again in the same way, and compares: so it proves that the image has not changed.
+      Later steps compute the checksum in the same way, to prove that the image has not changed.
     do:
-      - Make it.
-      - See what it is made of.
-      - Take the fingerprint of its root filesystem.
+      - Create the container.
+      - See what it consists of.
+      - Record the checksum of its root file system.
     hints:
       - '`lxc-ls -f` lists all containers.'
-      - tar puts names, owners, modes and contents into one row, ordered by name and without times; sha256sum makes a fingerprint of it.
+      - >-
+        tar writes the names, owners, modes and contents in a fixed order, without times. sha256sum
+        computes a checksum of that stream.
     debrief: |
-      A container of LXC is a directory (`rootfs`) and a file (`config`). When it starts, it takes `rootfs` as its `/`.
-      A plain directory: so it may be anything, the mount point of a union for example.
+      An LXC container consists of a directory, `rootfs`, and a file, `config`. When it starts,
+      `rootfs` becomes its `/`. Because `rootfs` is an ordinary directory, it can also be the mount
+      point of a union.
 
-      *On a real machine* these commands come with the package `lxc`, and `-t debian` first downloads a whole Debian.
+      *On a real machine*, these commands come from the package `lxc`, and `-t debian` first
+      downloads a complete Debian system.
     says:
-      rootfs: aufstest1/rootfs holds a working system.
+      rootfs: aufstest1/rootfs contains a working system.
       rootfs-saw: There is no /bin/sh in aufstest1/rootfs yet.
       rootfs-look: '`ls /var/lib/lxc/aufstest1/rootfs`'
-      hash: The image's fingerprint is the one noted in /srv/base.sha256.
-      hash-saw: It differs, or none was noted.
-      hash-look: '`tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum; cat /srv/base.sha256`'
-      other-name: |
-        The container that you made has another name. This lab calls it aufstest1, in every step: `lxc-create -t debian -n aufstest1`
-      renamed: |
-        aufstest1/config is that of another name, and `lxc-create` makes nothing where something is. Correct its two lines:
-        `sed -i -e 's#^lxc.rootfs.path.*#lxc.rootfs.path = /var/lib/lxc/aufstest1/rootfs#' -e 's#^lxc.uts.name.*#lxc.uts.name = aufstest1#' /var/lib/lxc/aufstest1/config`
-      no-hash: '/srv/base.sha256 has no fingerprint yet, or another than this command makes, and later ones are made by it: `tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum > /srv/base.sha256`'
+      hash: /srv/base.sha256 contains the image's checksum.
+      hash-saw: The checksum is missing or different.
+      hash-look: >-
+        `tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum; cat /srv/base.sha256`
+      other-name: Your container has a different name. Every step of this lab uses aufstest1.
+      renamed: >-
+        aufstest1/config still has the container's old name, and `lxc-create` does not overwrite an
+        existing container. Correct the two lines.
+      no-hash: >-
+        /srv/base.sha256 is missing, or was computed with a different command. Later steps need the
+        checksum from this exact command.
     predict:
       rootfs:
-        ask: What is a container's root filesystem on the disk?
-        options: {directory: a plain directory, image: a disk image, packages: a list of packages}
-        against: 'Look at it: `ls -l /var/lib/lxc/aufstest1`'
-        because: It is the directory /var/lib/lxc/aufstest1/rootfs, with plain files in it.
+        ask: How is a container's root file system stored on disk?
+        options:
+          directory: as an ordinary directory
+          image: as a disk image
+          packages: as a list of packages
+        against: Check with `ls -l /var/lib/lxc/aufstest1`.
+        because: It is the directory /var/lib/lxc/aufstest1/rootfs, which contains ordinary files.
 
   read-only:
-    title: 'The first wrong turn: the image alone, read-only'
+    title: 'First attempt: a read-only image alone'
     goal: |
-      Mount the image alone, **read-only**, on `aufstest2/rootfs`, start the container aufstest2, and try to write in it.
+      A union mount stacks directories, called **branches**. Mount a union on `aufstest2/rootfs`
+      whose only branch is the image, **read-only**. Then start the container aufstest2, and try to
+      write in it.
 
-      This is the homework's first try. Its configuration is that of aufstest1 with two lines changed; an editor will do as well.
+      Its configuration is that of aufstest1 with two lines changed. You can also use an editor for
+      that.
     do:
-      - Make a folder for aufstest2, and one for its root in it.
+      - Create the directories for aufstest2.
       - Mount the image there, read-only.
-      - Its own root and name in the configuration.
-      - Start it.
-      - Write a file in it.
+      - Copy the configuration, changing the root directory and the name.
+      - Start the container.
+      - Try to create a file in it.
     hints:
-      - The union has no writable branch at all.
-      - Older texts write `lxc.rootfs` and `lxc.utsname` for `lxc.rootfs.path` and `lxc.uts.name`; since LXC 3 these are refused.
+      - This union has no writable branch.
+      - >-
+        Older guides write `lxc.rootfs` and `lxc.utsname`. Since LXC 3, these keys are
+        `lxc.rootfs.path` and `lxc.uts.name`.
     debrief: |
-      The container starts and reads, but cannot write a word: `Read-only file system` (EROFS). It cannot even keep a log,
-      so "this does not meet the requirements". Many hand-ins stop here.
+      The container starts and can read, but every write fails with `Read-only file system` (EROFS).
+      It cannot even write a log file, so this is not a usable image service.
 
-      It is not "Permission denied": you are root and may do it. There is just **nowhere to write**.
+      The error is not "Permission denied". Root has the permission, but there is **no branch to
+      write to**.
     says:
-      config: Root filesystem and host name in aufstest2/config are those of aufstest2.
-      config-root: The root filesystem in aufstest2/config is that of aufstest2.
-      config-root-saw: The line `lxc.rootfs.path` has another directory, or there is no such file.
-      config-name: The host name in aufstest2/config is aufstest2.
-      config-name-saw: The root filesystem is right, but the line `lxc.uts.name` has another name.
+      config: aufstest2/config has the root directory and the host name of aufstest2.
       config-look: '`cat /var/lib/lxc/aufstest2/config`'
-      refused: 'You tried to write in aufstest2: Read-only file system.'
-      refused-saw: You have not tried to write in aufstest2 yet, or it was not refused.
+      config-root: aufstest2/config has the root directory of aufstest2.
+      config-root-saw: The file is missing, or its `lxc.rootfs.path` names another directory.
+      config-name: aufstest2/config has the host name aufstest2.
+      config-name-saw: The root directory is right, but `lxc.uts.name` has another name.
+      refused: A write in aufstest2 failed with "Read-only file system".
+      refused-saw: You have not tried to write in aufstest2 yet, or the write succeeded.
       refused-look: '`lxc-attach -n aufstest2 -- touch /home/{note}`'
       hash: The image has not changed (compared with /srv/base.sha256).
-      hash-saw: 'The image has changed, in {output}. Take that back, or begin the step anew with `Esc u`.'
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      base-writable: |
-        The image was mounted rw: without `=ro`, the first branch is **writable** by default. AUFS has put files of its own into the
-        image, and whatever the container writes goes there too! `Esc u` begins the step anew; put `=ro` behind the branch.
-      config-not-edited: |
-        The root filesystem in aufstest2/config is still that of aufstest1. So the container runs on the image **itself**, past
-        the union, and all that it writes is in the image. Edit the configuration and start it again, but first
-        `lxc-stop -n aufstest2`
-      other-name: |
-        The root filesystem in aufstest2/config is right, but not the host name:
-        `sed -i 's#^lxc.uts.name.*#lxc.uts.name = aufstest2#' /var/lib/lxc/aufstest2/config`
-      in-the-image: |
-        A file is in the image that was not there: it was written from outside, or while the container ran on the image itself. The image is
-        to stay as it was: `rm {saw:output}`
-      old-root: |
-        aufstest2 runs on the root that it was started with: what was mounted or configured later it does not see.
-        Start it again, then try to write: `lxc-stop -n aufstest2; lxc-start -n aufstest2`
+      hash-saw: >-
+        These paths in the image have changed: {output}. Undo the changes, or press `Esc u` to
+        restart the step.
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      base-writable: >-
+        The image was mounted writable, because the first branch is `rw` by default. AUFS has
+        already added its own files to the image, and the container's writes would go there too. Put
+        `=ro` after the branch.
+      config-not-edited: >-
+        aufstest2/config still names the root directory of aufstest1. The container therefore
+        bypasses the union and writes **directly to the image**. Stop it, correct the configuration,
+        and start it again.
+      other-name: The root directory in aufstest2/config is right, but the host name is not.
+      in-the-image: >-
+        A file was added to the image itself, so every container would have it. Remove it, because
+        the image must stay unchanged.
+      old-root: >-
+        aufstest2 still uses the root directory that it started with, and does not see later mounts
+        or configuration changes. Restart it, then write again.
     predict:
       says:
-        ask: What happens on `touch /home/{note}` in the container?
-        options: {works: it works, read-only: Read-only file system, denied: Permission denied}
-        against: Root has the permission. But which branch could take the file?
-        because: The only branch is ro. With no writable branch it is EROFS.
+        ask: What happens when you run `touch /home/{note}` in the container?
+        options:
+          works: it works
+          read-only: Read-only file system
+          denied: Permission denied
+        against: Root has the permission, but which branch could store the file?
+        because: The only branch is read-only. Without a writable branch, the error is EROFS.
 
   base-writable:
-    title: 'The second wrong turn: the image writable'
+    title: 'Second attempt: a writable image'
     goal: |
-      Mount the image `=rw` on `aufstest2/rootfs`, write the file `/home/{note}` in the container, and see who else notices.
+      Mount the image with `=rw` on `aufstest2/rootfs`, write `/home/{note}` in the container, and
+      see what else is affected.
 
-      aufstest3 has the same image `=ro`, runs, and writes nothing.
+      Another container, aufstest3, is running on the same image with `=ro`. It writes nothing.
     do:
       - Mount the image alone, this time writable.
       - Start the container.
       - Write in aufstest2.
-      - Compare the fingerprints.
-      - Look into the /home of aufstest3.
+      - Compare the checksums.
+      - List /home in aufstest3.
     hints:
-      - A write goes to a writable branch. Here that is the image.
-      - Are the two fingerprints equal? Nobody wrote in aufstest3, and what is in its /home?
+      - A write goes to a writable branch, and here that is the image.
+      - Nothing was written in aufstest3, but what does its /home contain?
     debrief: |
-      It can be written, but what is written is the **image**: its fingerprint has changed, and every other container, now and
-      later, sees the changes. If one container ruins its system, it ruins all. It is no image any more.
+      The container can write now, but it writes to the **image**. The checksum has changed, and
+      every other container sees the change. If one container damages its system, it damages all of
+      them, so a shared image must not be writable.
 
-      Mounting alone already put `.wh..wh.aufs` and a few other files into it: AUFS keeps things of its own on a rw branch.
-
-      "Likewise, giving aufstest1 the permission rw makes no sense."
+      Even the mount itself changed the image: AUFS keeps `.wh..wh.aufs` and a few other internal
+      files in each writable branch.
     says:
-      old-root: |
-        aufstest2 runs on the root that it was started with; what was mounted there later it does not see.
-        Start it again, then write: `lxc-stop -n aufstest2; lxc-start -n aufstest2`
-      placed: The file /home/{note} was written in the container aufstest2.
-      placed-saw: No write of /home/{note} in aufstest2 was seen yet.
+      old-root: >-
+        aufstest2 still uses the root directory that it started with, and does not see later mounts
+        or configuration changes. Restart it, then write again.
+      placed: /home/{note} was written in the container aufstest2.
+      placed-saw: /home/{note} has not been written in aufstest2 yet.
       placed-look: '`lxc-attach -n aufstest2 -- sh -c ''echo {n} > /home/{note}''`'
-      not-from-the-container: |
-        You wrote into the image from outside. The point is where a write **in the container** goes. Use `lxc-attach -n aufstest2`, but
-        first `rm /var/lib/lxc/aufstest1/rootfs/home/{note}`
+      not-from-the-container: >-
+        You wrote to the image from the host, but this step is about a write **inside the
+        container**. Remove the file, then write it with `lxc-attach -n aufstest2`.
     predict:
       hash:
-        ask: With a file written in aufstest2, the image's fingerprint is…
-        options: {same: the same, changed: another}
-        because: The writable branch is the image, so the file is in the image.
+        ask: What happens to the image's checksum when aufstest2 writes a file?
+        options:
+          same: it stays the same
+          changed: it changes
+        because: The image is the writable branch, so the file is stored in the image.
       seen:
-        ask: Does the container aufstest3 see the file that aufstest2 wrote?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: It uses this image, and the image has changed. With ro it does not write itself; that others do, ro cannot prevent.
+        ask: Can aufstest3 see the file that aufstest2 wrote?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: >-
+          It uses the same image. `ro` stops its own writes, but not those of other containers.
 
   writable-layer:
-    title: 'The right way: a writable layer on top'
+    title: 'The solution: a writable layer on top'
     goal: |
-      Put a new folder, `aufstest2/writable`, as a layer on top of the read-only image, and write `/home/{note}` in the container.
+      Stack a new directory, `aufstest2/writable`, on top of the read-only image, and write
+      `/home/{note}` in the container.
 
-      To begin with, aufstest2 is stopped, nothing is mounted there, and the image is as it was.
+      At the start of this step, aufstest2 is stopped, nothing is mounted on its rootfs, and the
+      image is back in its original state.
     do:
-      - Go to its folder.
-      - Make the writable layer.
-      - 'Mount both: the layer writable and on top, the image read-only.'
+      - Go to the container's directory.
+      - Create the writable layer.
+      - Mount the writable layer on top of the read-only image.
       - Start the container.
-      - Write in it.
-      - Where is the file?
+      - Write in the container.
+      - See which branch stores the file.
     hints:
-      - The writable branch must be on top, that is leftmost.
-      - A container keeps the root that it was started with. After mounting anew, `lxc-stop` and `lxc-start` it.
+      - The writable branch must be on top, which means leftmost in `dirs=`.
+      - >-
+        A container keeps the root directory that it started with. After changing the mount, run
+        `lxc-stop` and `lxc-start`.
     debrief: |
-      "What is new appears in the folder writable", and the image's fingerprint is the same: this meets the requirements.
+      The new file is in the directory `writable`, and the image's checksum is unchanged. This is
+      what an image service needs.
 
-      It is how container images work: the layers of the image are read-only and shared, each container has one writable
-      layer, and when the container is removed, so is that layer. Docker began with AUFS; overlayfs, which it uses
-      now, is the same idea (lowerdir, upperdir).
+      Container images work this way in general: the image layers are read-only and shared, and each
+      container has one writable layer that is deleted with it. Docker started with AUFS and now
+      uses overlayfs, which calls the layers lowerdir and upperdir.
     says:
-      old-root: |
-        aufstest2 runs on the root that it was started with; what was mounted there later it does not see.
-        Start it again, then write: `lxc-stop -n aufstest2; lxc-start -n aufstest2`
-      placed: The file /home/{note} was written in the container aufstest2.
-      placed-saw: No write of /home/{note} in aufstest2 was seen yet.
+      old-root: >-
+        aufstest2 still uses the root directory that it started with, and does not see later mounts
+        or configuration changes. Restart it, then write again.
+      placed: /home/{note} was written in the container aufstest2.
+      placed-saw: /home/{note} has not been written in aufstest2 yet.
       placed-look: '`lxc-attach -n aufstest2 -- sh -c ''echo {n} > /home/{note}''`'
       hash: The image has not changed (compared with /srv/base.sha256).
-      hash-saw: 'The image has changed, in {output}. Take that back, or begin the step anew with `Esc u`.'
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      in-the-image: |
-        A file was put into the image itself, so every container has it. The image is to stay as it was: `rm {saw:output}`
-      still-read-only: |
-        The union is still the read-only image alone. To stop at "cannot write" is half the homework. Mount it with a writable layer,
-        leftmost, but first `lxc-stop -n aufstest2; umount /var/lib/lxc/aufstest2/rootfs`
-      base-writable: |
-        The image was mounted rw! So it can be written, but every write changes it (compare the fingerprints). `Esc u` begins the step anew:
-        `=rw` for writable, `=ro` for the image.
-      other-layers: |
-        On top, that is leftmost, must be `/var/lib/lxc/aufstest2/writable/=rw`, by this name, and below it the image, `=ro`. (With the image on
-        top it is EROFS again: a new file looks for a writable branch upwards only.) Mount them so, but first
-        `lxc-stop -n aufstest2; umount /var/lib/lxc/aufstest2/rootfs`
-      not-from-the-container: |
-        The file was put into writable from outside. The point is where a write **in the container** goes. Use `lxc-attach -n aufstest2`,
-        but first `rm /var/lib/lxc/aufstest2/writable/home/{note}`
+      hash-saw: >-
+        These paths in the image have changed: {output}. Undo the changes, or press `Esc u` to
+        restart the step.
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      in-the-image: >-
+        A file was added to the image itself, so every container would have it. Remove it, because
+        the image must stay unchanged.
+      still-read-only: >-
+        The union still has only the read-only image. Stop the container and unmount, then mount
+        again with the writable layer leftmost.
+      base-writable: >-
+        The image was mounted writable, so every write changes it. Use `=rw` for the writable layer
+        and `=ro` for the image.
+      other-layers: >-
+        The top (leftmost) branch must be `/var/lib/lxc/aufstest2/writable/=rw`, with the image
+        below it as `=ro`. With the image on top, writes fail, because AUFS only searches upwards
+        for a writable branch. Unmount, then mount again.
+      not-from-the-container: >-
+        You wrote to the layer from the host, but this step is about a write **inside the
+        container**. Remove the file, then write it with `lxc-attach -n aufstest2`.
     predict:
       where:
-        ask: Where will the new file be?
-        options: {base: in the image alone, writable: in writable alone, both: in both}
-        against: A new file is made in one branch, and that must be writable.
-        because: The image is ro, and the nearest writable branch is writable.
+        ask: Where will the new file be stored?
+        options:
+          base: only in the image
+          writable: only in the writable layer
+          both: in both
+        against: A new file is created in a single branch, which must be writable.
+        because: The image is read-only, so the file goes to the nearest writable branch above it.
       hash:
-        ask: With a file written in aufstest2, the image's fingerprint is…
-        options: {same: the same, changed: another}
-        because: A ro branch is never written.
+        ask: What happens to the image's checksum when aufstest2 writes a file?
+        options:
+          same: it stays the same
+          changed: it changes
+        because: AUFS never writes to a read-only branch.
 
   change:
-    title: A file of the image is changed in the container
+    title: Changing a file of the image
     goal: |
-      Append a line to `/etc/{gone}` in the container, and compare the layer with the image.
+      Append a line to `/etc/{gone}` in the container, and compare the writable layer with the
+      image.
 
-      The file is in the image; nobody has changed it yet.
+      So far, this file exists only in the image.
     do:
-      - Append a line, in the container.
-      - Compare the file in the image with that in the writable layer.
+      - Append a line in the container.
+      - Compare the file in the image with the one in the writable layer.
     hints:
-      - This is a copy-up.
-      - A layer holds a file as a whole or not at all.
-    debrief: |
-      To change a file of the image, **all of it** is copied to writable first, and the copy is changed. The original in the
-      image stays, and other containers still see that one.
+      - Changing a file of a read-only branch causes a copy-up.
+      - A layer stores either the whole file or nothing.
+    debrief: >-
+      Before a file of the image is changed, AUFS copies **the whole file** to the writable layer
+      (copy-up), and changes the copy. The original stays in the image, and other containers still
+      see it.
     says:
-      copied: writable has all that /etc/{gone} has in the image.
-      copied-saw: Nobody has changed it in the container yet, or some of the old content is missing.
+      copied: The writable layer has all the original content of /etc/{gone}.
+      copied-saw: >-
+        The file has not been changed in the container, or some of its original content is missing.
       copied-look: '`ls /var/lib/lxc/aufstest2/writable/etc`'
-      appended: In writable, /etc/{gone} is longer than in the image.
-      appended-saw: Nothing has been appended to it in writable yet.
-      appended-look: '`wc -l /var/lib/lxc/aufstest2/writable/etc/{gone} /var/lib/lxc/aufstest1/rootfs/etc/{gone}`'
+      appended: /etc/{gone} is longer in the writable layer than in the image.
+      appended-saw: Nothing has been appended to it yet.
+      appended-look: >-
+        `wc -l /var/lib/lxc/aufstest2/writable/etc/{gone} /var/lib/lxc/aufstest1/rootfs/etc/{gone}`
       hash: The image has not changed (compared with /srv/base.sha256).
-      hash-saw: 'The image has changed, in {output}. Take that back, or begin the step anew with `Esc u`.'
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      overwritten: |
-        The {gone} in writable lacks what the image's has: `>`, for one, empties a file before it writes. Append with `>>` in the container,
-        but first `rm /var/lib/lxc/aufstest2/writable/etc/{gone}`
-      changed-the-image: You changed the image itself, for all containers. `Esc u` begins the step anew; change the file in the container.
+      hash-saw: >-
+        These paths in the image have changed: {output}. Undo the changes, or press `Esc u` to
+        restart the step.
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      overwritten: >-
+        The {gone} in the writable layer lacks the original content. `>` empties a file before
+        writing. Remove this copy, then append with `>>` in the container.
+      changed-the-image: >-
+        You changed the image itself, which affects every container. Change the file inside the
+        container instead.
     predict:
       content:
-        ask: What will be in writable/etc/{gone}?
-        options: {line: the new line alone, whole: all of the old content and the new line}
-        because: Branches hold plain files. To change one, all of it must come up.
+        ask: What will writable/etc/{gone} contain?
+        options:
+          line: only the new line
+          whole: the original content and the new line
+        because: >-
+          Branches store ordinary files, so the whole file must be copied before it is changed.
 
   delete:
-    title: A file of the image is deleted in the container
-    goal: |
-      Delete `/etc/{gone}` in the container, and see what is left of it in the layer and in the image.
+    title: Deleting a file of the image
+    goal: >-
+      Delete `/etc/{gone}` in the container, and see what happens in the writable layer and in the
+      image.
     do:
-      - Delete it, in the container.
-      - See what is in the writable layer.
-      - See whether the image still has it.
+      - Delete the file in the container.
+      - List the writable layer.
+      - See whether the image still has the file.
     hints:
-      - The image must not change. So where is it noted that the file is deleted?
-      - A whiteout hides a name of the layers below.
-    debrief: |
-      Deleting a file of the image puts a whiteout, `.wh.{gone}`, into the writable layer. The file is still in the image, and
-      no room was gained: deleting in a layer above makes no image smaller. (That is why another `RUN rm` in a Dockerfile
-      does not help.)
+      - The image must not change, so where can the deletion be recorded?
+      - A whiteout is a marker file that hides a name in the lower layers.
+    debrief: >-
+      Deleting a file of the image creates a marker, the **whiteout** `.wh.{gone}`, in the writable
+      layer. The file stays in the image, so no space is freed. For the same reason, a later
+      `RUN rm` in a Dockerfile does not make an image smaller.
     says:
-      marked: writable/etc has the empty file `.wh.{gone}`.
+      marked: writable/etc contains the empty file `.wh.{gone}`.
       marked-look: '`ls -A /var/lib/lxc/aufstest2/writable/etc`'
       hash: The image has not changed (compared with /srv/base.sha256).
-      hash-saw: 'The image has changed, in {output}. Take that back, or begin the step anew with `Esc u`.'
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      marked-by-hand: |
-        The mark is there, but it was not made by deleting the file in the container. Delete {gone} there, but first take the mark away:
-        `rm /var/lib/lxc/aufstest2/writable/etc/.wh.{gone}`
-      deleted-from-the-image: You deleted it from the image itself, for all containers. `Esc u` begins the step anew; delete it in the container.
+      hash-saw: >-
+        These paths in the image have changed: {output}. Undo the changes, or press `Esc u` to
+        restart the step.
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      marked-by-hand: >-
+        The whiteout exists, but it was not created by a deletion in the container. Remove it, then
+        delete {gone} in the container.
+      deleted-from-the-image: >-
+        You deleted the file from the image itself, which affects every container. Delete it inside
+        the container instead.
     predict:
       mark:
-        ask: After the deletion, what will be in writable/etc?
-        options: {nothing: nothing, whiteout: '.wh.{gone}', empty: 'an empty {gone}'}
-        against: Something must say that the name below is not to be shown.
-        because: The whiteout hides the file of the image.
+        ask: What will writable/etc contain after the deletion?
+        options:
+          nothing: nothing
+          whiteout: .wh.{gone}
+          empty: an empty file {gone}
+        against: Something has to record that the file in the image is hidden.
+        because: This marker, a whiteout, hides the file in the image.
       other:
         ask: Is /etc/{gone} still in the image?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: The image is ro, and deleting is a kind of writing.
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: The image is read-only, and deleting is a write.
 
   two:
     title: One image, two containers
     goal: |
-      Make a second container, aufstest3, on **the same** image, with a writable layer of **its own**, and let it write `/home/{other}`.
+      Create a second container, aufstest3, with **the same** image and **its own** writable layer.
+      Then write `/home/{other}` in it.
 
-      aufstest2 runs, and its /home has `{note}`.
+      aufstest2 is running, and its /home contains `{note}`.
     do:
-      - Make its folders.
-      - Mount the image with its own layer.
-      - A configuration of its own.
+      - Create its directories.
+      - Mount its own layer on top of the image.
+      - Give it its own configuration.
       - Start it.
       - Write in it.
-      - Compare the two.
+      - Compare the two containers.
     hints:
-      - The image can be shared; a writable layer cannot.
-      - The names in the configuration must differ too; that is what the `sed` is for.
-    debrief: |
-      There is one image. Each container writes its own things, neither sees the other's, and the image does not change.
-      Eight more would be no different.
+      - The image is shared, but each writable layer belongs to one container.
+      - The names in the configuration must differ too. The `sed` command changes them.
+    debrief: >-
+      Both containers use one image, which stays unchanged. Each stores its own changes, and neither
+      sees the other's. The same works for any number of containers.
     says:
       hash: The image has not changed (compared with /srv/base.sha256).
-      hash-saw: 'The image has changed, in {output}. Take that back, or begin the step anew with `Esc u`.'
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      in-the-image: |
-        A file was put into the image itself, so every container has it. The image is to stay as it was: `rm {saw:output}`
-      layered: The root of aufstest3 is a union of the read-only image and a writable layer of its own.
-      layered-saw: It is not, or the writable layer is not on top.
+      hash-saw: >-
+        These paths in the image have changed: {output}. Undo the changes, or press `Esc u` to
+        restart the step.
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      in-the-image: >-
+        A file was added to the image itself, so every container would have it. Remove it, because
+        the image must stay unchanged.
+      layered: The root of aufstest3 is a union of its own writable layer and the read-only image.
+      layered-saw: It is not such a union, or the writable layer is not on top.
       layered-look: '`lab union /var/lib/lxc/aufstest3/rootfs`'
-      copied-layer: |
-        aufstest3 has the {note} of aufstest2 too, in its own layer. A new container begins with an empty one. Take the file out:
-        `rm /var/lib/lxc/aufstest3/rootfs/home/{note}`
-      shared-writable: |
-        Both containers have the same writable layer. What one writes changes the other, and writing at the same time ruins
-        both (AUFS does not support that either). Use `aufstest3/writable/=rw`, but first
-        `lxc-stop -n aufstest3; umount /var/lib/lxc/aufstest3/rootfs`
-      config-not-edited: |
-        aufstest3/config still names aufstest2, so aufstest3 runs on the root of aufstest2, and what you write in it lands there. Edit the
-        configuration and start it again, but first `lxc-stop -n aufstest3`
-      other-name: |
-        The root filesystem in aufstest3/config is right, but the host name is still that of the other container:
-        `sed -i 's/aufstest2/aufstest3/' /var/lib/lxc/aufstest3/config`
-      put-there: 'You put {other} there from outside. Take it away, then write it in the container: `rm /var/lib/lxc/aufstest3/rootfs/home/{other}`'
-      in-the-other: |
-        `/home/{other}` is in aufstest2, and only aufstest3 is to have it. Take it out:
-        `rm /var/lib/lxc/aufstest2/rootfs/home/{other}`
-      old-root: |
-        aufstest3 runs on the root that it was started with: what was mounted or configured later it does not see.
-        Start it again, then write: `lxc-stop -n aufstest3; lxc-start -n aufstest3`
+      copied-layer: >-
+        The layer of aufstest3 contains a copy of {note} from aufstest2. A new container starts with
+        an empty layer, so remove the file.
+      shared-writable: >-
+        Both containers use the same writable layer. Each would see the other's changes, and
+        concurrent writes could corrupt both. Unmount, then mount again with
+        `aufstest3/writable/=rw`.
+      config-not-edited: >-
+        aufstest3/config still names the root directory of aufstest2, so its writes go there. Stop
+        it, correct the configuration, and start it again.
+      other-name: >-
+        The root directory in aufstest3/config is right, but the host name is still aufstest2.
+      put-there: You wrote {other} from the host. Remove it, then write it inside the container.
+      in-the-other: >-
+        `/home/{other}` is in aufstest2, but only aufstest3 should have it. Remove it there.
+      old-root: >-
+        aufstest3 still uses the root directory that it started with, and does not see later mounts
+        or configuration changes. Restart it, then write again.
     predict:
       sees:
-        ask: Does aufstest3 see the /home/{note} of aufstest2?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: '{note} is in the writable layer of aufstest2, which is no branch of the union of aufstest3.'
+        ask: Can aufstest3 see the file /home/{note} of aufstest2?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: >-
+          {note} is in the writable layer of aufstest2, which is not a branch of the union of
+          aufstest3.
 
   space:
-    title: What it saves
+    title: How much space it saves
     goal: |
-      Copy the container aufstest1, the image, as `fullcopy`, and see how much smaller the writable layer of aufstest2 is.
+      Copy the image, aufstest1, to a new container `fullcopy`, and compare its size with the
+      writable layer of aufstest2.
 
-      Without a union, each container would need a full copy.
-
-      Two containers share the image, and run.
+      Without a union, every container would need such a full copy. Two containers are currently
+      running on the shared image.
     do:
       - Make a full copy.
-      - Measure it, and of aufstest2 the writable layer alone, in KiB.
+      - Compare its size in KiB with that of the writable layer of aufstest2.
     hints:
-      - A writable layer holds what was changed, what is new, and the marks of deletions.
-      - Do not `du` the mount point aufstest2/rootfs. It shows the sum, and the image would be counted again.
+      - A writable layer contains only changed files, new files and whiteouts.
+      - Do not run `du` on the mount point aufstest2/rootfs, because that counts the image too.
     debrief: |
-      Ten containers are ten images in full copies, but with a union they are **one image and ten thin layers**.
-      Making one is quick too: nothing is copied, it is only mounted; and the same file may be cached in memory once for all.
+      Without a union, ten containers need ten full copies. With one, they need **one image and ten
+      small layers**. Creating a container is also faster, because nothing is copied, and shared
+      files need to be cached in memory only once.
 
-      A real Debian image has hundreds of megabytes, and saves more. So ends this part of the homework.
+      A real Debian image has hundreds of megabytes, so the saving is even larger.
     says:
-      of-a-container: 'You copied a container, with what it has of its own. Remove the copy, then copy the image, aufstest1: `lxc-destroy -f -n fullcopy`'
-      image: It is a copy of the image, aufstest1.
-      in-the-way: |
-        There is a directory fullcopy already, without a container in it. `lxc-copy` makes its own, so remove it first:
-        `rm -r /var/lib/lxc/fullcopy`
+      of-a-container: >-
+        You copied a container, including its own files. Remove the copy, then copy the image,
+        aufstest1.
+      image: fullcopy is a copy of the image, aufstest1.
+      in-the-way: >-
+        A directory named fullcopy already exists, but it is not a container. Remove it, because
+        `lxc-copy` creates the directory itself.
       full: fullcopy is a full copy, as large as the image.
       full-saw: There is no full copy yet.
       full-look: '`du -sk /var/lib/lxc/fullcopy/rootfs`'
       small: The writable layer of aufstest2 is smaller than a full copy.
-      small-saw: It is not, or there is no copy to compare with.
+      small-saw: It is not smaller, or there is no copy to compare with.
       small-look: '`du -sk /var/lib/lxc/aufstest2/writable /var/lib/lxc/fullcopy/rootfs`'
       hash: The image has not changed (compared with /srv/base.sha256).
-      hash-saw: 'The image has changed, in {output}. Take that back, or begin the step anew with `Esc u`.'
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
+      hash-saw: >-
+        These paths in the image have changed: {output}. Undo the changes, or press `Esc u` to
+        restart the step.
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
     predict:
       share:
         ask: How large is `aufstest2/writable`, compared with a full copy?
-        options: {all: about as large, tenth: about a tenth, hundredth: a few hundredths or less}
-        against: Nothing of the image is in it, only what this container wrote.
-        because: It holds only the few small files that it wrote itself. (A `du` of all of aufstest2 counts the image as well, for its rootfs shows it.)
+        options:
+          all: about the same size
+          tenth: about a tenth
+          hundredth: a few percent or less
+        against: It contains none of the image's files, only what this container wrote.
+        because: >-
+          It contains only the few small files that the container wrote. Running `du` on all of
+          aufstest2 would also count the image, through its rootfs.

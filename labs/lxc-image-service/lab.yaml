@@ -11,19 +11,14 @@ vars:
   m: {from: 500, to: 999}
 
 steps:
-  # The image: a container's root filesystem is a directory. Its hash is taken.
+  # A container's root file system is a directory. Its checksum is recorded.
   - id: image
     points: 10
     setup:
       - &clean
-        shell: |
-          cd /var/lib/lxc
-          for c in aufstest3 aufstest2 fullcopy aufstest1; do
-            [ ! -e $c/config ] || lxc-stop -k -n $c > /dev/null 2>&1
-            while umount $c/rootfs 2>/dev/null || umount -l $c/rootfs 2>/dev/null; do :; done
-            rm -rf --one-file-system $c
-          done
-          rm -f /srv/base.sha256
+        reset:
+          containers: [aufstest3, aufstest2, fullcopy, aufstest1]
+          remove: [/srv/base.sha256, /srv/.base.list]
     do:
       - type: sudo lxc-create -t debian -n aufstest1
         done: &created {file: {path: /var/lib/lxc/aufstest1/config, contains: /var/lib/lxc/aufstest1/rootfs}}
@@ -39,29 +34,37 @@ steps:
       - shell: {run: '[ -x /var/lib/lxc/aufstest1/rootfs/bin/sh ]'}
         as: rootfs
       - &same
-        # Names what changed last.
+        # If the checksum differs, prints the paths that differ from the listing made by the setup.
         shell:
           run: |
             [ "$(tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum)" = "$(cat /srv/base.sha256)" ] ||
-            { find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256 | tail -n 1; false; }
+            {
+              [ -e /srv/.base.list ] && cd /var/lib/lxc/aufstest1/rootfs &&
+              { find . -printf '%y:%m:%U:%G %l %p\n'; find . -type f -exec cksum {} +; cat /srv/.base.list; } |
+              sort | uniq -u | sed 's/.* [.][/]//' | sort -u | head -n 8 | paste -s -d ' '
+              false
+            }
         as: hash
     mistakes:
       - when: {all: [{file: {path: /var/lib/lxc/aufstest1, absent: true}}, {seen: [{container: {created: {}}}]}]}
         say: other-name
+        fix: lxc-create -t debian -n aufstest1
         at_once: true
         make:
           - shell: lxc-create -t debian -n image
       - when: {all: [{file: {path: /var/lib/lxc/aufstest1/config}}, {not: *created}]}
         say: renamed
+        fix: sed -i -e 's#^lxc.rootfs.path.*#lxc.rootfs.path = /var/lib/lxc/aufstest1/rootfs#' -e 's#^lxc.uts.name.*#lxc.uts.name = aufstest1#' /var/lib/lxc/aufstest1/config
         at_once: true
         make:
           - shell: lxc-create -t debian -n aufstest && mv /var/lib/lxc/aufstest /var/lib/lxc/aufstest1
       - when: {all: [*created, {not: *same}]}
         say: no-hash
+        fix: tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum > /srv/base.sha256
         make:
           - shell: lxc-create -t debian -n aufstest1 && tar -C /var/lib/lxc/aufstest1 -c rootfs | sha256sum > /srv/base.sha256
 
-  # The first try of the homework: the image alone, read-only.
+  # The homework's first attempt: only the read-only image.
   - id: read-only
     points: 15
     setup:
@@ -70,6 +73,8 @@ steps:
         shell: |
           lxc-create -t debian -n aufstest1
           tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum > /srv/base.sha256
+          cd /var/lib/lxc/aufstest1/rootfs
+          { find . -printf '%y:%m:%U:%G %l %p\n'; find . -type f -exec cksum {} +; } > /srv/.base.list
     do:
       - {type: mkdir -p /var/lib/lxc/aufstest2/rootfs, done: {shell: {run: test -d /var/lib/lxc/aufstest2/rootfs}}}
       - type: mount -t aufs -o dirs=/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest2/rootfs
@@ -77,11 +82,11 @@ steps:
       - type: sed 's/aufstest1/aufstest2/' /var/lib/lxc/aufstest1/config > /var/lib/lxc/aufstest2/config
         done: &configured
           all:
-            - &own-root {shell: {run: "grep -Eq '^lxc.rootfs(.path)? *= *(dir:)?/var/lib/lxc/aufstest2/rootfs' /var/lib/lxc/aufstest2/config"}, as: config-root}
-            - &own-name {shell: {run: "grep -Eq '^lxc.uts(.)?name *= *aufstest2' /var/lib/lxc/aufstest2/config"}, as: config-name}
+            - &own-root {container: {name: aufstest2, config: {lxc.rootfs.path: /var/lib/lxc/aufstest2/rootfs}}, as: config-root}
+            - &own-name {container: {name: aufstest2, config: {lxc.uts.name: aufstest2}}, as: config-name}
           as: config
       - type: lxc-start -n aufstest2
-        done: &runs {process: {who: 'container:aufstest2', is: up}}
+        done: &runs {container: {name: aufstest2, is: running}}
       - type: lxc-attach -n aufstest2 -- touch /home/{note}
         fails: true
         done: &refused
@@ -89,6 +94,7 @@ steps:
           as: refused
     predict:
       - id: says
+        hints: [1]
         options: [works, read-only, denied]
         is: read-only
         after: *refused
@@ -99,9 +105,10 @@ steps:
       - *refused
       - *same
     mistakes:
-      # It stays in the image when that is unmounted.
+      # This file remains in the image after it is unmounted.
       - when: &was-writable {file: {path: /var/lib/lxc/aufstest1/rootfs/.wh..wh.aufs}}
         say: base-writable
+        restart: true
         at_once: true
         make:
           - shell: |
@@ -112,6 +119,7 @@ steps:
             - *runs
             - file: {path: /var/lib/lxc/aufstest2/config, contains: /var/lib/lxc/aufstest1/rootfs}
         say: config-not-edited
+        fix: lxc-stop -n aufstest2
         at_once: true
         make:
           - shell: |
@@ -120,6 +128,7 @@ steps:
               cp aufstest1/config aufstest2/config && lxc-start -n aufstest2
       - when: {all: [*own-root, {not: *own-name}, *runs]}
         say: other-name
+        fix: sed -i 's#^lxc.uts.name.*#lxc.uts.name = aufstest2#' /var/lib/lxc/aufstest2/config
         at_once: true
         make:
           - shell: |
@@ -129,15 +138,17 @@ steps:
       - &in-the-image
         when: {shell: {run: "find /var/lib/lxc/aufstest1/rootfs/home -type f | tail -n 1 | grep ."}}
         say: in-the-image
+        fix: rm {saw:output}
         at_once: true
         make:
           - shell: touch /var/lib/lxc/aufstest1/rootfs/home/{note}
-      # It keeps the root that it was started with, whatever is mounted or configured later.
+      # A running container keeps its root, whatever is mounted or configured later.
       - when: &old-root
           all:
-            - process: {who: 'container:aufstest2', is: up}
+            - container: {name: aufstest2, is: running}
             - shell: {run: '[ "$(lxc-attach -n aufstest2 -- stat -c %d /)" != "$(stat -c %d /var/lib/lxc/aufstest2/rootfs)" ]'}
         say: old-root
+        fix: lxc-stop -n aufstest2; lxc-start -n aufstest2
         at_once: true
         make:
           - shell: |
@@ -147,7 +158,7 @@ steps:
           - &config
             shell: sed 's/aufstest1/aufstest2/' /var/lib/lxc/aufstest1/config > /var/lib/lxc/aufstest2/config
 
-  # The wrong turn, on purpose: the image itself writable.
+  # A deliberate mistake: the image is writable.
   - id: base-writable
     points: 10
     setup:
@@ -155,7 +166,7 @@ steps:
       - *base
       - shell: mkdir -p /var/lib/lxc/aufstest2/rootfs
       - *config
-      # Another container on the same image, that only reads.
+      # A second container on the same image, which only reads.
       - shell: |
           cd /var/lib/lxc && mkdir -p aufstest3/rootfs
           mount -t aufs -o dirs=/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest3/rootfs
@@ -170,7 +181,7 @@ steps:
           all:
             - &placed
               any:
-                # Before the container runs, nobody writes in it.
+                # A write counts only after the container has started.
                 - seen: [&started {who: 'container:aufstest2', container: {state: {state: RUNNING}}}, &create {union: {placed: {at: /var/lib/lxc/aufstest2/rootfs, path: '/home/{note}'}}}]
                 - seen: [*started, &rename {union: {renamed: {at: /var/lib/lxc/aufstest2/rootfs, to: '/home/{note}'}}}]
               as: placed
@@ -179,10 +190,12 @@ steps:
       - look: lxc-attach -n aufstest3 -- ls /home
     predict:
       - id: hash
+        hints: [1]
         options: [same, changed]
         is: changed
         answer: {shell: 'if [ "$(tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum)" = "$(cat /srv/base.sha256)" ]; then echo same; else echo changed; fi'}
       - id: seen
+        hints: [2]
         options: ['yes', 'no']
         is: 'yes'
         answer: {yes: {shell: {run: 'lxc-attach -n aufstest3 -- cat /home/{note}'}}}
@@ -192,6 +205,7 @@ steps:
     mistakes:
       - when: *old-root
         say: old-root
+        fix: lxc-stop -n aufstest2; lxc-start -n aufstest2
         at_once: true
         make:
           - &read-only
@@ -202,6 +216,7 @@ steps:
             - file: {path: '/var/lib/lxc/aufstest1/rootfs/home/{note}'}
             - not: *placed
         say: not-from-the-container
+        fix: rm /var/lib/lxc/aufstest1/rootfs/home/{note}
         at_once: true
         make:
           - shell: echo {n} > /var/lib/lxc/aufstest1/rootfs/home/{note}
@@ -223,7 +238,7 @@ steps:
       - type: lxc-attach -n aufstest2 -- sh -c 'echo {n} > /home/{note}'
         done:
           all:
-            # Not in the layer of a mount before.
+            # A write to an earlier mount does not count.
             - &placed-here
               any:
                 - seen: [&with-layer {union: {branches: {at: /var/lib/lxc/aufstest2/rootfs, branches: [{path: /var/lib/lxc/aufstest2/writable}]}}}, *started, *create]
@@ -252,6 +267,7 @@ steps:
     mistakes:
       - when: *old-root
         say: old-root
+        fix: lxc-stop -n aufstest2; lxc-start -n aufstest2
         at_once: true
         make:
           - *read-only
@@ -260,11 +276,13 @@ steps:
               mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest2/rootfs
       - when: {union: {at: /var/lib/lxc/aufstest2/rootfs, branches: [/var/lib/lxc/aufstest1/rootfs=ro]}}
         say: still-read-only
+        fix: lxc-stop -n aufstest2; umount /var/lib/lxc/aufstest2/rootfs
         at_once: true
         make:
           - shell: mount -t aufs -o dirs=/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest2/rootfs
       - when: *was-writable
         say: base-writable
+        restart: true
         at_once: true
         make:
           - shell: |
@@ -273,6 +291,7 @@ steps:
       - *in-the-image
       - when: {all: [{union: {at: /var/lib/lxc/aufstest2/rootfs}}, {not: *layered}]}
         say: other-layers
+        fix: lxc-stop -n aufstest2; umount /var/lib/lxc/aufstest2/rootfs
         at_once: true
         make:
           - shell: |
@@ -281,6 +300,7 @@ steps:
               lxc-start -n aufstest2
       - when: {all: [*in-the-layer, {not: *placed-here}]}
         say: not-from-the-container
+        fix: rm /var/lib/lxc/aufstest2/writable/home/{note}
         at_once: true
         make:
           - shell: |
@@ -311,10 +331,11 @@ steps:
           shell: {run: 'cd /var/lib/lxc && test -e aufstest2/writable/etc/{gone} && ! diff aufstest1/rootfs/etc/{gone} aufstest2/writable/etc/{gone} | grep -q "^<"'}
           as: copied
       - look: tail /var/lib/lxc/aufstest1/rootfs/etc/{gone} /var/lib/lxc/aufstest2/writable/etc/{gone}
-        # It ends with an error where they differ.
+        # `diff` counts too, although it exits with an error.
         done: {seen: [{typed: {line: '*diff*{gone}*'}}]}
     predict:
       - id: content
+        hints: [1, 2]
         options: [line, whole]
         is: whole
         answer:
@@ -329,12 +350,14 @@ steps:
     mistakes:
       - when: {all: [{shell: {run: 'test /var/lib/lxc/aufstest1/rootfs/etc/{gone} -nt /srv/base.sha256'}}, {not: *same}]}
         say: changed-the-image
+        restart: true
         at_once: true
         make:
           - shell: "echo '# {m}' >> /var/lib/lxc/aufstest1/rootfs/etc/{gone}"
       # `>` instead of `>>`, or by hand.
       - when: {all: [{file: {path: '/var/lib/lxc/aufstest2/writable/etc/{gone}'}}, {not: *whole}]}
         say: overwritten
+        fix: rm /var/lib/lxc/aufstest2/writable/etc/{gone}
         at_once: true
         make:
           - shell: "lxc-attach -n aufstest2 -- sh -c 'echo {m} > /etc/{gone}'"
@@ -349,6 +372,7 @@ steps:
       - look: ls /var/lib/lxc/aufstest1/rootfs/etc/{gone}
     predict:
       - id: mark
+        hints: [1, 2]
         options: [nothing, whiteout, empty]
         is: whiteout
         answer:
@@ -356,6 +380,7 @@ steps:
             cd /var/lib/lxc/aufstest2/writable/etc 2>/dev/null || { echo nothing; exit; }
             if [ -e .wh.{gone} ]; then echo whiteout; elif [ -e {gone} ]; then echo empty; else echo nothing; fi
       - id: other
+        hints: [1]
         options: ['yes', 'no']
         is: 'yes'
         answer: {yes: {file: {path: '/var/lib/lxc/aufstest1/rootfs/etc/{gone}'}}}
@@ -370,11 +395,13 @@ steps:
     mistakes:
       - when: {file: {path: '/var/lib/lxc/aufstest1/rootfs/etc/{gone}', absent: true}}
         say: deleted-from-the-image
+        restart: true
         at_once: true
         make:
           - shell: rm /var/lib/lxc/aufstest1/rootfs/etc/{gone}
       - when: {all: [{file: {path: '/var/lib/lxc/aufstest2/writable/etc/.wh.{gone}'}}, {not: *marked}]}
         say: marked-by-hand
+        fix: rm /var/lib/lxc/aufstest2/writable/etc/.wh.{gone}
         at_once: true
         make:
           - shell: cd /var/lib/lxc/aufstest2/writable && mkdir -p etc && touch etc/.wh.{gone}
@@ -396,8 +423,8 @@ steps:
       - type: mount -t aufs -o dirs=/var/lib/lxc/aufstest3/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest3/rootfs
         done: *third
       - type: sed 's/aufstest2/aufstest3/' /var/lib/lxc/aufstest2/config > /var/lib/lxc/aufstest3/config
-        done: &own-config {shell: {run: 'cd /var/lib/lxc/aufstest3 && grep -q aufstest3/rootfs config && ! grep -q aufstest2 config'}}
-      - {type: lxc-start -n aufstest3, done: {process: {who: 'container:aufstest3', is: up}}}
+        done: &own-config {container: {name: aufstest3, config: {lxc.rootfs.path: /var/lib/lxc/aufstest3/rootfs, lxc.uts.name: aufstest3}}}
+      - {type: lxc-start -n aufstest3, done: {container: {name: aufstest3, is: running}}}
       - type: lxc-attach -n aufstest3 -- sh -c 'echo {m} > /home/{other}'
         done: &own
           all:
@@ -406,14 +433,15 @@ steps:
       - look: ls /var/lib/lxc/aufstest2/rootfs/home /var/lib/lxc/aufstest3/rootfs/home
     predict:
       - id: sees
+        hints: [1]
         options: ['yes', 'no']
         is: 'no'
         answer: {yes: {shell: {run: 'lxc-attach -n aufstest3 -- cat /home/{note}', contains: '{n}'}}}
     checks:
       - *third
       - all:
-          - process: {who: 'container:aufstest2', is: up}
-          - process: {who: 'container:aufstest3', is: up}
+          - container: {name: aufstest2, is: running}
+          - container: {name: aufstest3, is: running}
       - *own
       - served: {at: /var/lib/lxc/aufstest2/rootfs, path: '/home/{other}', hidden: true}
       - &not-copied {file: {path: '/var/lib/lxc/aufstest3/rootfs/home/{note}', absent: true}}
@@ -422,6 +450,7 @@ steps:
       - *in-the-image
       - when: {union: {at: /var/lib/lxc/aufstest3/rootfs, has: [/var/lib/lxc/aufstest2/writable]}}
         say: shared-writable
+        fix: lxc-stop -n aufstest3; umount /var/lib/lxc/aufstest3/rootfs
         at_once: true
         make:
           - shell: |
@@ -430,6 +459,7 @@ steps:
               lxc-start -n aufstest3 && lxc-attach -n aufstest3 -- sh -c 'echo {m} > /home/{other}'
       - when: {not: *not-copied}
         say: copied-layer
+        fix: rm /var/lib/lxc/aufstest3/rootfs/home/{note}
         at_once: true
         make:
           - shell: mkdir /var/lib/lxc/aufstest3 && cp -a /var/lib/lxc/aufstest2/writable /var/lib/lxc/aufstest3
@@ -437,41 +467,46 @@ steps:
             shell: |
               cd /var/lib/lxc && mkdir -p aufstest3/rootfs aufstest3/writable
               mount -t aufs -o dirs=/var/lib/lxc/aufstest3/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /var/lib/lxc/aufstest3/rootfs
-      # Whatever is written in it then is written in the other one.
-      - when: {all: [{process: {who: 'container:aufstest3', is: up}}, {shell: {run: grep -q aufstest3/rootfs /var/lib/lxc/aufstest3/config, status: 1}}]}
+      # Its writes would then go to the other container.
+      - when: {all: [{container: {name: aufstest3, is: running}}, {not: {container: {name: aufstest3, config: {lxc.rootfs.path: /var/lib/lxc/aufstest3/rootfs}}}}]}
         say: config-not-edited
+        fix: lxc-stop -n aufstest3
         at_once: true
         make:
           - shell: cd /var/lib/lxc && mkdir -p aufstest3 && cp aufstest2/config aufstest3/config && lxc-start -n aufstest3
-      - when: {all: [{process: {who: 'container:aufstest3', is: up}}, {not: *own-config}]}
+      - when: {all: [{container: {name: aufstest3, is: running}}, {not: *own-config}]}
         say: other-name
+        fix: sed -i 's/aufstest2/aufstest3/' /var/lib/lxc/aufstest3/config
         at_once: true
         make:
           - *layer
           - shell: cd /var/lib/lxc && sed 's#aufstest2/rootfs#aufstest3/rootfs#' aufstest2/config > aufstest3/config && lxc-start -n aufstest3
       - when: {all: [*own-file, {not: *own}]}
         say: put-there
+        fix: rm /var/lib/lxc/aufstest3/rootfs/home/{other}
         at_once: true
         make:
           - *layer
           - shell: mkdir -p /var/lib/lxc/aufstest3/writable/home && echo {m} > /var/lib/lxc/aufstest3/writable/home/{other}
       - when: {file: {path: '/var/lib/lxc/aufstest2/rootfs/home/{other}'}}
         say: in-the-other
+        fix: rm /var/lib/lxc/aufstest2/rootfs/home/{other}
         at_once: true
         make:
           - shell: lxc-attach -n aufstest2 -- sh -c 'echo {m} > /home/{other}'
       - when:
           all:
-            - process: {who: 'container:aufstest3', is: up}
+            - container: {name: aufstest3, is: running}
             - *own-config
             - shell: {run: '[ "$(lxc-attach -n aufstest3 -- stat -c %d /)" != "$(stat -c %d /var/lib/lxc/aufstest3/rootfs)" ]'}
         say: old-root
+        fix: lxc-stop -n aufstest3; lxc-start -n aufstest3
         at_once: true
         make:
           - *layer
           - shell: cd /var/lib/lxc && cp aufstest2/config aufstest3/config && lxc-start -n aufstest3 && sed -i 's/aufstest2/aufstest3/' aufstest3/config
 
-  # What it saves: bytes owned per branch against a full copy.
+  # The size of a writable layer, compared with a full copy.
   - id: space
     points: 10
     setup:
@@ -492,6 +527,7 @@ steps:
       - look: du -sk /var/lib/lxc/fullcopy/rootfs /var/lib/lxc/aufstest2/writable
     predict:
       - id: share
+        hints: [1]
         options: [all, tenth, hundredth]
         is: hundredth
         answer:
@@ -501,7 +537,7 @@ steps:
     checks:
       - shell: {run: '[ -x /var/lib/lxc/fullcopy/rootfs/bin/sh ] && [ $(du -sk /var/lib/lxc/fullcopy/rootfs | cut -f 1) -ge $(du -sk /var/lib/lxc/aufstest1/rootfs | cut -f 1) ]'}
         as: full
-      # The containers have files of their own; the image has none of them.
+      # The containers have their own files, and the image has none of them.
       - not: &of-a-container {shell: {run: 'cd /var/lib/lxc/fullcopy/rootfs/home && [ -e {note} -o -e {other} ]'}}
         as: image
       - shell: {run: '[ $(du -sk /var/lib/lxc/aufstest2/writable | cut -f 1) -lt $(du -sk /var/lib/lxc/fullcopy/rootfs | cut -f 1) ]'}
@@ -510,10 +546,12 @@ steps:
     mistakes:
       - when: *of-a-container
         say: of-a-container
+        fix: lxc-destroy -f -n fullcopy
         at_once: true
         make:
           - shell: lxc-stop -k -n aufstest2 && lxc-copy -n aufstest2 -N fullcopy
       - when: {shell: {run: 'cd /var/lib/lxc/fullcopy && [ ! -e rootfs/bin/sh ]'}}
         say: in-the-way
+        fix: rm -r /var/lib/lxc/fullcopy
         make:
           - shell: mkdir /var/lib/lxc/fullcopy

@@ -1,357 +1,326 @@
 title: 用联合文件系统给 LXC 提供镜像
 asks: 使用联合文件系统来为 LXC 提供镜像服务
 about: |
-  十个容器，十份几乎一样的系统？这里用联合文件系统让它们共用**一个**镜像：
-  镜像只读，每个容器在上面加一个自己的可写层。
-  作业里的命令原样照用，只多了几条用来启动和查看的。两条弯路（镜像只读、镜像可写）也要亲自走一遍，看清楚错在哪里。
+  十个容器不必保存十份几乎相同的系统。借助联合文件系统，它们可以共用**一个**只读镜像，各自再叠加一个可写层。联合挂载所叠加的目录称为**分支**（branch），也叫层。
+
+  本实验使用作业中的命令，另加几条用于启动和查看容器。你还会尝试两种行不通的做法（只挂载只读镜像、让镜像可写），并弄清它们的问题所在。
 
 steps:
   image:
     title: 镜像：容器 aufstest1
     goal: |
-      创建容器 aufstest1，它的根文件系统就是我们的镜像，再**用这里给出的命令**把它的指纹记到 `/srv/base.sha256`。
+      创建容器 aufstest1，以它的根文件系统作为**镜像**，并**严格按照给出的命令**记录镜像的校验和。
 
-      以后每一步都用同样的方法再算一次，两相对照，证明镜像没有变。
+      后面的步骤会用同样的方法计算校验和，以证明镜像没有被改动。
     do:
-      - 创建它。
-      - 看它由什么组成。
-      - 记下根文件系统的指纹。
+      - 创建容器。
+      - 查看它由哪些部分组成。
+      - 记录其根文件系统的校验和。
     hints:
       - '`lxc-ls -f` 列出所有容器。'
-      - tar 把名字、属主、权限和内容按名字的顺序排成一串，不计时间，sha256sum 再算出它的指纹。
+      - tar 按固定顺序输出文件名、属主、权限和内容（不含时间），sha256sum 再对这些数据计算校验和。
     debrief: |
-      LXC 的容器就是一个目录（`rootfs`）加一个配置文件（`config`）。启动时，容器把 `rootfs` 当成自己的 `/`。
-      既然是普通目录，那么它可以是任何东西，包括一个联合文件系统的挂载点。
+      一个 LXC 容器由目录 `rootfs` 和文件 `config` 组成。容器启动时，`rootfs` 成为它的 `/`。`rootfs` 是普通目录，所以也可以用作联合挂载的挂载点。
 
-      *在真实的机器上*，这些命令来自软件包 `lxc`，`-t debian` 要先下载一整套 Debian。
+      *在真实机器上*，这些命令来自软件包 `lxc`，`-t debian` 会先下载一套完整的 Debian 系统。
     says:
-      rootfs: aufstest1/rootfs 里是一个能用的系统。
-      rootfs-saw: aufstest1/rootfs 里还没有 /bin/sh。
+      rootfs: aufstest1/rootfs 中有一套可运行的系统。
+      rootfs-saw: aufstest1/rootfs 中还没有 /bin/sh。
       rootfs-look: '`ls /var/lib/lxc/aufstest1/rootfs`'
-      hash: 镜像的指纹和 /srv/base.sha256 里记的一样。
-      hash-saw: 指纹不一样，或者还没有记下来。
+      hash: /srv/base.sha256 中记录了镜像的校验和。
+      hash-saw: 校验和还没有记录，或者不一致。
       hash-look: '`tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum; cat /srv/base.sha256`'
-      other-name: |
-        你创建的容器是别的名字。这个实验的每一步用的都是 aufstest1：`lxc-create -t debian -n aufstest1`
-      renamed: |
-        aufstest1/config 里写的还是别的名字；目录已经在了，`lxc-create` 也不会再建。把那两行改过来：
-        `sed -i -e 's#^lxc.rootfs.path.*#lxc.rootfs.path = /var/lib/lxc/aufstest1/rootfs#' -e 's#^lxc.uts.name.*#lxc.uts.name = aufstest1#' /var/lib/lxc/aufstest1/config`
-      no-hash: /srv/base.sha256 里还没有指纹，或者不是用这条命令算的，而以后对照的都是用它算的：`tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum > /srv/base.sha256`
+      other-name: 你创建的容器名字不对，本实验各步骤都使用 aufstest1。
+      renamed: aufstest1/config 中仍是容器原来的名字，而 `lxc-create` 不会覆盖已有的容器。请修正其中的两行。
+      no-hash: /srv/base.sha256 不存在，或者是用别的命令算出的。后面的步骤需要用这条命令算出的校验和。
     predict:
       rootfs:
-        ask: 容器的根文件系统在磁盘上是什么形式？
-        options: {directory: 一个普通目录, image: 一个磁盘镜像文件, packages: 一个软件包清单}
-        against: 看一看就知道：`ls -l /var/lib/lxc/aufstest1`
-        because: 就是目录 /var/lib/lxc/aufstest1/rootfs，里面是普通文件。
+        ask: 容器的根文件系统在磁盘上以什么形式保存？
+        options:
+          directory: 普通目录
+          image: 磁盘映像文件
+          packages: 软件包清单
+        against: 可以用 `ls -l /var/lib/lxc/aufstest1` 查看。
+        because: 它就是目录 /var/lib/lxc/aufstest1/rootfs，里面都是普通文件。
 
   read-only:
-    title: 弯路之一：只挂只读的镜像
+    title: 尝试一：只挂载只读镜像
     goal: |
-      只用镜像这一层，**只读**挂载到 `aufstest2/rootfs`，启动容器 aufstest2，再试着在里面写。
+      联合挂载把若干目录（称为**分支**）叠加在一起。请以镜像作为唯一的分支，**只读**地挂载到 `aufstest2/rootfs`，然后启动容器 aufstest2，尝试在其中写入。
 
-      这是作业的第一次尝试。配置照抄 aufstest1 的，改两行；用编辑器改也行。
+      它的配置与 aufstest1 只有两行不同，也可以用编辑器修改。
     do:
-      - 给 aufstest2 建一个目录，里面是它的根目录。
-      - 把镜像挂载上去，只读。
-      - 配置里写它自己的根目录和名字。
-      - 启动它。
-      - 在里面写一个文件。
+      - 为 aufstest2 创建目录。
+      - 把镜像只读地挂载上去。
+      - 复制配置，并修改根目录和名字。
+      - 启动容器。
+      - 尝试在容器中创建文件。
     hints:
-      - 这个联合里一个可写的分支也没有。
-      - 旧的写法是 `lxc.rootfs` 和 `lxc.utsname`，现在是 `lxc.rootfs.path` 和 `lxc.uts.name`；从 LXC 3 起，旧的会被拒绝。
+      - 这个联合挂载没有可写分支。
+      - 较早的资料写的是 `lxc.rootfs` 和 `lxc.utsname`。从 LXC 3 起，它们改名为 `lxc.rootfs.path` 和 `lxc.uts.name`。
     debrief: |
-      容器能启动，也能读，但是一个字也写不了：`Read-only file system`（EROFS）。
-      这样的容器连日志都写不了，「这是不符合要求的」。许多人的作业就停在这里。
+      容器可以启动和读取，但任何写入都会失败，报 `Read-only file system`（EROFS）。它连日志文件都写不了，所以这不是可用的镜像服务。
 
-      注意它不是「权限不够」（Permission denied）：你是 root，权限足够，是**没有地方可写**。
+      注意，错误不是「Permission denied」：root 有写权限，只是**没有可写的分支**。
     says:
-      config: aufstest2/config 里的 rootfs 和主机名都是 aufstest2 的。
-      config-root: aufstest2/config 里的根文件系统是 aufstest2 的。
-      config-root-saw: "`lxc.rootfs.path` 这一行写的是别的目录，或者还没有这个文件。"
-      config-name: aufstest2/config 里的主机名是 aufstest2。
-      config-name-saw: 根文件系统改好了，`lxc.uts.name` 这一行还是别的名字。
+      config: aufstest2/config 中的根目录和主机名都是 aufstest2 的。
       config-look: '`cat /var/lib/lxc/aufstest2/config`'
-      refused: 你在 aufstest2 里试过写入，结果是 Read-only file system。
-      refused-saw: 你还没有在 aufstest2 里试过写入，或者没有被拒绝。
+      config-root: aufstest2/config 中的根目录是 aufstest2 的。
+      config-root-saw: 文件不存在，或者 `lxc.rootfs.path` 指向别的目录。
+      config-name: aufstest2/config 中的主机名是 aufstest2。
+      config-name-saw: 根目录正确，但 `lxc.uts.name` 是别的名字。
+      refused: 在 aufstest2 中写入失败，报「Read-only file system」。
+      refused-saw: 你还没有在 aufstest2 中尝试写入，或者写入成功了。
       refused-look: '`lxc-attach -n aufstest2 -- touch /home/{note}`'
-      hash: 镜像没有变（和 /srv/base.sha256 对照）。
-      hash-saw: 镜像变了，变的是 {output}。改回去，或者按 `Esc u` 重新开始这一步。
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      base-writable: |
-        镜像是以 rw 挂载的：不写 `=ro`，第一个分支默认**可写**。AUFS 已经在镜像里放了自己的文件，容器写的东西也会全进镜像！
-        按 `Esc u` 重新开始这一步，在分支后面写上 `=ro`。
-      config-not-edited: |
-        aufstest2/config 里的根文件系统还是 aufstest1 的。容器于是绕过联合，直接跑在镜像**本身**上，写的东西都在镜像里。
-        要改好配置再启动，先停下它：`lxc-stop -n aufstest2`
-      other-name: |
-        aufstest2/config 里的根文件系统改好了，主机名还没有改：
-        `sed -i 's#^lxc.uts.name.*#lxc.uts.name = aufstest2#' /var/lib/lxc/aufstest2/config`
-      in-the-image: |
-        镜像里多了一个文件：是从外面写的，或者当时容器直接跑在镜像上。镜像应当保持原样，把它删掉：`rm {saw:output}`
-      old-root: |
-        aufstest2 用的还是启动时的根目录，后来的挂载和配置它都看不到。
-        重新启动，然后再试一次写入：`lxc-stop -n aufstest2; lxc-start -n aufstest2`
+      hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
+      hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      base-writable: 镜像被挂载成了可写的，因为第一个分支默认是 `rw`。AUFS 已在镜像中写入了内部文件，容器的写入也会进入镜像。应当在分支后面加上 `=ro`。
+      config-not-edited: aufstest2/config 中的根目录仍是 aufstest1 的，容器因此绕过了联合挂载，**直接写入镜像**。请先停止容器，改正配置后再启动。
+      other-name: aufstest2/config 中的根目录正确，但主机名不对。
+      in-the-image: 有文件被写进了镜像本身，所有容器都会看到它。镜像应保持不变，请删除这个文件。
+      old-root: aufstest2 仍在使用启动时的根目录，看不到之后的挂载和配置改动。请重启容器，再写一次。
     predict:
       says:
-        ask: 在容器里 `touch /home/{note}`，会怎样？
-        options: {works: 成功, read-only: Read-only file system, denied: Permission denied}
-        against: root 是有权限的。可是哪个分支能收下这个文件？
-        because: 唯一的分支是 ro，没有可写的分支，所以是 EROFS。
+        ask: 在容器中执行 `touch /home/{note}` 会怎样？
+        options:
+          works: 成功
+          read-only: Read-only file system
+          denied: Permission denied
+        against: root 有写权限，但哪个分支能保存这个文件？
+        because: 唯一的分支是只读的。没有可写分支，写入就会报 EROFS。
 
   base-writable:
-    title: 弯路之二：让镜像可写
+    title: 尝试二：让镜像可写
     goal: |
-      用 `=rw` 把镜像挂载到 `aufstest2/rootfs`，在容器里写一个文件 `/home/{note}`，看看别的容器会不会受影响。
+      以 `=rw` 把镜像挂载到 `aufstest2/rootfs`，在容器中写入 `/home/{note}`，观察还有什么受到了影响。
 
-      aufstest3 用的是同一个镜像，`=ro`，正在运行，什么也不写。
+      另一个容器 aufstest3 正以 `=ro` 使用同一个镜像，它自己不写入任何内容。
     do:
-      - 只挂载镜像，这次可写。
+      - 仍然只挂载镜像，但这次可写。
       - 启动容器。
-      - 在 aufstest2 里写。
-      - 比较两个指纹。
-      - 看 aufstest3 的 /home 里有什么。
+      - 在 aufstest2 中写入。
+      - 比较校验和。
+      - 查看 aufstest3 的 /home。
     hints:
-      - 写入总是去可写的分支，在这里就是镜像。
-      - 两个指纹一样吗？没有人在 aufstest3 里写过，它的 /home 里有什么？
+      - 写入会进入可写分支，而这里的可写分支就是镜像。
+      - aufstest3 没有写入过任何内容，它的 /home 里有什么？
     debrief: |
-      能写了，可是写到了**镜像**里：指纹变了，别的容器（包括以后的）都会看到这些改动，
-      一个容器弄坏了系统，所有的容器一起坏。镜像也就不再是镜像了。
+      容器现在可以写入了，但写的是**镜像**：校验和变了，其他所有容器都能看到改动。一个容器弄坏系统，所有容器都会受损，所以共用的镜像不能是可写的。
 
-      只是挂载一下，镜像里就已经多了 `.wh..wh.aufs` 等几个文件：rw 分支上 AUFS 要放自己的东西。
-
-      「同样，把 aufstest1 的权限设置为 rw 也是不合理的。」
+      其实挂载本身就已改动了镜像：AUFS 会在每个可写分支中保存 `.wh..wh.aufs` 等内部文件。
     says:
-      old-root: |
-        aufstest2 用的还是启动时的根目录，后来在那里挂载的东西它看不到。
-        重新启动，然后再写一次：`lxc-stop -n aufstest2; lxc-start -n aufstest2`
-      placed: 文件 /home/{note} 是在容器 aufstest2 里写的。
-      placed-saw: 还没有看到在 aufstest2 里写 /home/{note}。
+      old-root: aufstest2 仍在使用启动时的根目录，看不到之后的挂载和配置改动。请重启容器，再写一次。
+      placed: /home/{note} 是在容器 aufstest2 中写入的。
+      placed-saw: 还没有在 aufstest2 中写入 /home/{note}。
       placed-look: '`lxc-attach -n aufstest2 -- sh -c ''echo {n} > /home/{note}''`'
-      not-from-the-container: |
-        你是从外面写进镜像的。要看的是**在容器里**写会写到哪里。应该用 `lxc-attach -n aufstest2` 写，先把这个文件删掉：
-        `rm /var/lib/lxc/aufstest1/rootfs/home/{note}`
+      not-from-the-container: 你是从宿主机写入镜像的，而这一步要观察**容器内**的写入。请先删除该文件，再用 `lxc-attach -n aufstest2` 写入。
     predict:
       hash:
-        ask: 在 aufstest2 里写了一个文件以后，镜像的指纹会变吗？
-        options: {same: 不会, changed: 会}
-        because: 可写的分支就是镜像，文件写进了镜像。
+        ask: aufstest2 写入文件后，镜像的校验和会怎样？
+        options:
+          same: 不变
+          changed: 改变
+        because: 可写分支就是镜像，所以文件保存在镜像中。
       seen:
-        ask: 容器 aufstest3 看得到 aufstest2 写的文件吗？
-        options: {'yes': 看得到, 'no': 看不到}
-        because: 它用的就是这个镜像，镜像已经被改了。只读只管自己不写，管不了别人写。
+        ask: aufstest3 能看到 aufstest2 写入的文件吗？
+        options:
+          'yes': 能
+          'no': 不能
+        because: 它使用同一个镜像。`ro` 只能阻止它自己写入，阻止不了其他容器。
 
   writable-layer:
-    title: 正确做法：上面加一个可写层
+    title: 正确做法：叠加一个可写层
     goal: |
-      在只读的镜像上面加一个可写层（新建的目录 `aufstest2/writable`），再在容器里写一个文件 `/home/{note}`。
+      在只读镜像之上叠加一个新目录 `aufstest2/writable`，然后在容器中写入 `/home/{note}`。
 
-      开始的时候，aufstest2 是停着的，根目录上什么也没有挂载，镜像还是原来的样子。
+      这一步开始时，aufstest2 已停止，它的 rootfs 上没有挂载，镜像也已恢复原状。
     do:
-      - 进入它的目录。
-      - 建可写层。
-      - 两个一起挂载：可写层在上面，镜像只读。
+      - 进入容器的目录。
+      - 创建可写层。
+      - 挂载：可写层在上，只读镜像在下。
       - 启动容器。
-      - 在里面写。
-      - 文件在哪里？
+      - 在容器中写入。
+      - 查看文件保存在哪个分支。
     hints:
-      - 可写的分支要在最上面，也就是写在最左边。
-      - 容器启动以后，根目录就不会再换。重新挂载过，要先 `lxc-stop` 再 `lxc-start`。
+      - 可写分支必须在最上层，也就是 `dirs=` 的最左边。
+      - 容器一直使用启动时的根目录。改动挂载后，需要执行 `lxc-stop` 和 `lxc-start`。
     debrief: |
-      「新增的内容出现在 writable 文件夹中」，镜像的指纹一点没变：符合要求。
+      新文件出现在目录 `writable` 中，镜像的校验和没有变化，这样才符合镜像服务的要求。
 
-      这就是容器镜像的做法：镜像的各层只读、大家共用；每个容器一个可写层，容器删掉，可写层也就删掉。
-      Docker 最早用的就是 AUFS，现在用的 overlayfs 也是同一个想法（lowerdir、upperdir）。
+      容器镜像普遍采用这种方式：镜像层只读且共享，每个容器有一个可写层，删除容器时一并删除。Docker 最初使用 AUFS，现在使用 overlayfs，后者把这两种层称为 lowerdir 和 upperdir。
     says:
-      old-root: |
-        aufstest2 用的还是启动时的根目录，后来在那里挂载的东西它看不到。
-        重新启动，然后再写一次：`lxc-stop -n aufstest2; lxc-start -n aufstest2`
-      placed: 文件 /home/{note} 是在容器 aufstest2 里写的。
-      placed-saw: 还没有看到在 aufstest2 里写 /home/{note}。
+      old-root: aufstest2 仍在使用启动时的根目录，看不到之后的挂载和配置改动。请重启容器，再写一次。
+      placed: /home/{note} 是在容器 aufstest2 中写入的。
+      placed-saw: 还没有在 aufstest2 中写入 /home/{note}。
       placed-look: '`lxc-attach -n aufstest2 -- sh -c ''echo {n} > /home/{note}''`'
-      hash: 镜像没有变（和 /srv/base.sha256 对照）。
-      hash-saw: 镜像变了，变的是 {output}。改回去，或者按 `Esc u` 重新开始这一步。
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      in-the-image: |
-        有个文件直接放进了镜像，所有容器里就都有了它。镜像应当保持原样，把它删掉：`rm {saw:output}`
-      still-read-only: |
-        联合里还是只有只读的镜像。停在「写不了」，作业只做了一半。要加上可写层重新挂载，写在最左边，
-        先停下容器，卸载它的根目录：`lxc-stop -n aufstest2; umount /var/lib/lxc/aufstest2/rootfs`
-      base-writable: 镜像是以 rw 挂载的！这样是能写，可是每次写都在改镜像（比较一下指纹）。按 `Esc u` 重新开始这一步：writable 用 `=rw`，镜像用 `=ro`。
-      other-layers: |
-        最上面（也就是最左边）应该是 `/var/lib/lxc/aufstest2/writable/=rw`（名字也要一样），它下面是镜像，`=ro`。（镜像在上面的话，还是 EROFS：新建文件时，只在更上层找可写分支。）
-        要这样重新挂载，先停下容器，卸载它的根目录：`lxc-stop -n aufstest2; umount /var/lib/lxc/aufstest2/rootfs`
-      not-from-the-container: |
-        文件是从外面放进 writable 的。要看的是**在容器里**写会写到哪里。应该用 `lxc-attach -n aufstest2` 写，先把这个文件删掉：
-        `rm /var/lib/lxc/aufstest2/writable/home/{note}`
+      hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
+      hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      in-the-image: 有文件被写进了镜像本身，所有容器都会看到它。镜像应保持不变，请删除这个文件。
+      still-read-only: 联合挂载中仍然只有只读镜像。请先停止容器并卸载，再把可写层放在最左边重新挂载。
+      base-writable: 镜像被挂载成了可写的，每次写入都会改动它。可写层应使用 `=rw`，镜像应使用 `=ro`。
+      other-layers: 最上层（最左边）的分支必须是 `/var/lib/lxc/aufstest2/writable/=rw`，其下是 `=ro` 的镜像。如果镜像在上层，写入就会失败，因为 AUFS 只向上查找可写分支。请先卸载，再重新挂载。
+      not-from-the-container: 你是从宿主机写入可写层的，而这一步要观察**容器内**的写入。请先删除该文件，再用 `lxc-attach -n aufstest2` 写入。
     predict:
       where:
-        ask: 新文件会在哪里？
-        options: {base: 只在镜像里, writable: 只在 writable 里, both: 两处都有}
-        against: 新文件只建在一个分支里，而且那个分支必须可写。
-        because: 镜像是 ro，最近的可写分支是 writable。
+        ask: 新文件会保存在哪里？
+        options:
+          base: 只在镜像中
+          writable: 只在可写层中
+          both: 两处都有
+        against: 新文件只在一个分支中创建，而且该分支必须可写。
+        because: 镜像是只读的，所以文件写入它上方最近的可写分支。
       hash:
-        ask: 在 aufstest2 里写了一个文件以后，镜像的指纹会变吗？
-        options: {same: 不会, changed: 会}
-        because: ro 分支永远不会收到写操作。
+        ask: aufstest2 写入文件后，镜像的校验和会怎样？
+        options:
+          same: 不变
+          changed: 改变
+        because: AUFS 从不写只读分支。
 
   change:
-    title: 在容器里修改镜像的文件
+    title: 在容器中修改镜像的文件
     goal: |
-      在容器里给 `/etc/{gone}` 追加一行，再比较可写层和镜像。
+      在容器中给 `/etc/{gone}` 追加一行，然后比较可写层和镜像。
 
-      这个文件在镜像里，还没有人改过它。
+      这个文件目前只存在于镜像中。
     do:
-      - 在容器里追加一行。
-      - 比较镜像里和可写层里的这个文件。
+      - 在容器中追加一行。
+      - 比较镜像和可写层中的这个文件。
     hints:
-      - 这就是 copy-up。
-      - 一层里要么有整个文件，要么没有。
-    debrief: |
-      改镜像里的文件，先把**整个文件**复制到 writable，再改那份拷贝。镜像里的原件不动，别的容器看到的还是原件。
+      - 修改只读分支中的文件会触发写时复制（copy-up）。
+      - 一个层要么保存整个文件，要么完全没有。
+    debrief: 修改镜像中的文件之前，AUFS 先把**整个文件**复制到可写层（copy-up），再修改副本。原文件留在镜像中，其他容器看到的仍是原文件。
     says:
-      copied: writable 里有镜像里 /etc/{gone} 的全部内容。
-      copied-saw: 还没有人在容器里改过它，或者缺了原来的内容。
+      copied: 可写层中有 /etc/{gone} 原来的全部内容。
+      copied-saw: 还没有在容器中修改这个文件，或者原来的内容不完整。
       copied-look: '`ls /var/lib/lxc/aufstest2/writable/etc`'
-      appended: writable 里的 /etc/{gone} 比镜像里的长。
-      appended-saw: writable 里的这个文件还没有追加过内容。
+      appended: 可写层中的 /etc/{gone} 比镜像中的长。
+      appended-saw: 还没有追加任何内容。
       appended-look: '`wc -l /var/lib/lxc/aufstest2/writable/etc/{gone} /var/lib/lxc/aufstest1/rootfs/etc/{gone}`'
-      hash: 镜像没有变（和 /srv/base.sha256 对照）。
-      hash-saw: 镜像变了，变的是 {output}。改回去，或者按 `Esc u` 重新开始这一步。
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      overwritten: |
-        writable 里的 {gone} 缺了镜像里原来的内容，比如 `>` 就会先清空文件再写。应该在容器里用 `>>` 追加，先把它删掉：
-        `rm /var/lib/lxc/aufstest2/writable/etc/{gone}`
-      changed-the-image: 你改的是镜像本身，所有容器都跟着变了。按 `Esc u` 重新开始这一步，在容器里改这个文件。
+      hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
+      hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      overwritten: 可写层中的 {gone} 缺少原来的内容，因为 `>` 会先清空文件。请先删除这个副本，再在容器中用 `>>` 追加。
+      changed-the-image: 你修改了镜像本身，这会影响所有容器。应当在容器中修改文件。
     predict:
       content:
-        ask: 追加以后，writable/etc/{gone} 里有什么？
-        options: {line: 只有新加的一行, whole: 原来的全部内容加上新的一行}
-        because: 分支里是普通文件，要改就得整个复制上来。
+        ask: writable/etc/{gone} 中会有什么内容？
+        options:
+          line: 只有新的一行
+          whole: 原来的内容加上新的一行
+        because: 分支中保存的是普通文件，所以修改之前必须复制整个文件。
 
   delete:
-    title: 在容器里删除镜像的文件
-    goal: |
-      在容器里删掉 `/etc/{gone}`，看可写层和镜像里还剩下什么。
+    title: 在容器中删除镜像的文件
+    goal: 在容器中删除 `/etc/{gone}`，观察可写层和镜像各有什么变化。
     do:
-      - 在容器里删掉它。
-      - 看可写层里有什么。
-      - 看镜像里的还在不在。
+      - 在容器中删除文件。
+      - 查看可写层。
+      - 查看镜像中是否还有这个文件。
     hints:
-      - 镜像不能变。那么「删掉了」这件事记在哪里？
-      - whiteout 会遮住下面各层里的名字。
-    debrief: |
-      删除镜像里的文件，是在可写层里放一个 whiteout `.wh.{gone}`。镜像里的文件还在，空间也没有省下来：
-      在镜像的上一层里删东西，镜像不会变小。（Dockerfile 里另起一行 RUN rm 不会让镜像变小，就是这个道理。）
+      - 镜像不能改动，那么删除操作记录在哪里？
+      - whiteout 是一种标记文件，用来遮盖下层的同名文件。
+    debrief: 删除镜像中的文件，实际上是在可写层中创建一个标记，即 **whiteout** `.wh.{gone}`。文件仍留在镜像中，并没有释放空间。同理，在 Dockerfile 后面加一条 `RUN rm` 也不能使镜像变小。
     says:
-      marked: writable/etc 里有空文件 `.wh.{gone}`。
+      marked: writable/etc 中有空文件 `.wh.{gone}`。
       marked-look: '`ls -A /var/lib/lxc/aufstest2/writable/etc`'
-      hash: 镜像没有变（和 /srv/base.sha256 对照）。
-      hash-saw: 镜像变了，变的是 {output}。改回去，或者按 `Esc u` 重新开始这一步。
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      marked-by-hand: |
-        记号是有了，但不是在容器里删文件留下的。应该在容器里删 {gone}，先把这个记号拿掉：
-        `rm /var/lib/lxc/aufstest2/writable/etc/.wh.{gone}`
-      deleted-from-the-image: 你是从镜像里删掉的，所有容器都没有它了。按 `Esc u` 重新开始这一步，在容器里删。
+      hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
+      hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      marked-by-hand: whiteout 已存在，但不是在容器中删除文件产生的。请先删掉它，再在容器中删除 {gone}。
+      deleted-from-the-image: 你从镜像本身删除了文件，这会影响所有容器。应当在容器中删除。
     predict:
       mark:
-        ask: 删除以后，writable/etc 里会多出什么？
-        options: {nothing: 什么也不多, whiteout: '.wh.{gone}', empty: '一个空的 {gone}'}
-        against: 总得有个东西说明：下面的这个名字不要显示。
-        because: whiteout 遮住了镜像里的文件。
+        ask: 删除之后，writable/etc 中会有什么？
+        options:
+          nothing: 什么也没有
+          whiteout: .wh.{gone}
+          empty: 空文件 {gone}
+        against: 总要有什么来记录镜像中的文件已被遮盖。
+        because: 这个标记就是 whiteout，它遮盖了镜像中的文件。
       other:
-        ask: 镜像里的 /etc/{gone} 还在吗？
-        options: {'yes': 还在, 'no': 不在了}
-        because: 镜像是 ro，删除操作也改不了它。
+        ask: 镜像中还有 /etc/{gone} 吗？
+        options:
+          'yes': 有
+          'no': 没有
+        because: 镜像是只读的，而删除也是一种写操作。
 
   two:
     title: 一个镜像，两个容器
     goal: |
-      在**同一个**镜像上做出第二个容器 aufstest3，可写层是它**自己的**，再在容器里写一个文件 `/home/{other}`。
+      用**同一个**镜像和**独立的**可写层创建第二个容器 aufstest3，并在其中写入 `/home/{other}`。
 
-      aufstest2 正在运行，它的 /home 里有 `{note}`。
+      aufstest2 正在运行，它的 /home 中有 `{note}`。
     do:
-      - 建它的目录。
-      - 把镜像和它自己的可写层挂载在一起。
-      - 写它自己的配置。
-      - 启动它。
-      - 在里面写。
+      - 创建它的目录。
+      - 在镜像之上挂载它自己的可写层。
+      - 为它生成配置。
+      - 启动容器。
+      - 在容器中写入。
       - 比较两个容器。
     hints:
-      - 镜像可以共用，可写层不能。
-      - 配置里的名字也要不同，`sed` 就是做这个的。
-    debrief: |
-      镜像只有一份，两个容器各写各的，互相看不见，镜像也不变。再来八个也一样。
+      - 镜像是共用的，而每个可写层只属于一个容器。
+      - 配置中的名字也必须不同，`sed` 命令就是用来替换它们的。
+    debrief: 两个容器共用一个镜像，镜像保持不变。它们各自保存自己的改动，互不可见。容器再多也是如此。
     says:
-      hash: 镜像没有变（和 /srv/base.sha256 对照）。
-      hash-saw: 镜像变了，变的是 {output}。改回去，或者按 `Esc u` 重新开始这一步。
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
-      in-the-image: |
-        有个文件直接放进了镜像，所有容器里就都有了它。镜像应当保持原样，把它删掉：`rm {saw:output}`
-      layered: aufstest3 的根目录是一个联合：只读的镜像，上面是它自己的可写层。
-      layered-saw: 还不是，或者可写层不在最上面。
+      hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
+      hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
+      in-the-image: 有文件被写进了镜像本身，所有容器都会看到它。镜像应保持不变，请删除这个文件。
+      layered: aufstest3 的根目录由它自己的可写层和只读镜像联合而成。
+      layered-saw: 不是这样的联合挂载，或者可写层不在最上层。
       layered-look: '`lab union /var/lib/lxc/aufstest3/rootfs`'
-      copied-layer: |
-        aufstest3 自己的可写层里也有 aufstest2 的 {note}。新容器的可写层一开始应该是空的。
-        把这个文件删掉：`rm /var/lib/lxc/aufstest3/rootfs/home/{note}`
-      shared-writable: |
-        两个容器用了同一个可写层：一个容器写了，另一个也跟着变，同时写会互相破坏（AUFS 也不支持这样做）。
-        要改用 `aufstest3/writable/=rw`，先停下 aufstest3，卸载它的根目录：`lxc-stop -n aufstest3; umount /var/lib/lxc/aufstest3/rootfs`
-      config-not-edited: |
-        aufstest3/config 里写的还是 aufstest2，所以 aufstest3 用的是 aufstest2 的根目录，在里面写的东西都会落到那边。
-        要改好配置再启动，先停下它：`lxc-stop -n aufstest3`
-      other-name: |
-        aufstest3/config 里的根文件系统改好了，主机名还是另一个容器的：
-        `sed -i 's/aufstest2/aufstest3/' /var/lib/lxc/aufstest3/config`
-      put-there: '{other} 是你从外面放进去的。先删掉，再到容器里写：`rm /var/lib/lxc/aufstest3/rootfs/home/{other}`'
-      in-the-other: |
-        `/home/{other}` 写进了 aufstest2，它应该只在 aufstest3 里。把它删掉：
-        `rm /var/lib/lxc/aufstest2/rootfs/home/{other}`
-      old-root: |
-        aufstest3 用的还是启动时的根目录，后来的挂载和配置它都看不到。
-        重新启动，然后再写一次：`lxc-stop -n aufstest3; lxc-start -n aufstest3`
+      copied-layer: aufstest3 的可写层中有从 aufstest2 复制来的 {note}。新容器的可写层应当是空的，请删除该文件。
+      shared-writable: 两个容器使用了同一个可写层，改动会互相影响，同时写入还可能损坏数据。请先卸载，再用 `aufstest3/writable/=rw` 重新挂载。
+      config-not-edited: aufstest3/config 中的根目录仍是 aufstest2 的，写入都会进入 aufstest2。请先停止容器，改正配置后再启动。
+      other-name: aufstest3/config 中的根目录正确，但主机名仍是 aufstest2。
+      put-there: '{other} 是从宿主机写入的。请先删除它，再在容器中写入。'
+      in-the-other: '`/home/{other}` 写到了 aufstest2 中，而它只应出现在 aufstest3 中。请删除它。'
+      old-root: aufstest3 仍在使用启动时的根目录，看不到之后的挂载和配置改动。请重启容器，再写一次。
     predict:
       sees:
-        ask: aufstest3 看得到 aufstest2 的 /home/{note} 吗？
-        options: {'yes': 看得到, 'no': 看不到}
-        because: "{note} 在 aufstest2 的可写层里，aufstest3 的联合里没有那个分支。"
+        ask: aufstest3 能看到 aufstest2 的 /home/{note} 吗？
+        options:
+          'yes': 能
+          'no': 不能
+        because: '{note} 在 aufstest2 的可写层中，而这个层不是 aufstest3 的分支。'
 
   space:
-    title: 省了多少
+    title: 节省了多少空间
     goal: |
-      把镜像，也就是容器 aufstest1，完整复制成 `fullcopy`，看 aufstest2 的可写层比它小多少。
+      把镜像 aufstest1 复制为新容器 `fullcopy`，比较它与 aufstest2 可写层的大小。
 
-      没有联合，每个容器都得有这样一份。
-
-      两个容器共用着镜像，正在运行。
+      如果不用联合挂载，每个容器都需要这样一份完整的副本。目前有两个容器正在共用这个镜像。
     do:
-      - 做一份完整拷贝。
-      - 量一量它占多少，aufstest2 只量可写层，单位是 KiB。
+      - 完整复制一份。
+      - 比较它与 aufstest2 可写层的大小（单位为 KiB）。
     hints:
-      - 可写层里只有改过的、新建的，还有删除的记号。
-      - 不要去 `du` 挂载点 aufstest2/rootfs：那里看到的是总和，镜像会被再算一遍。
+      - 可写层中只有修改过的文件、新文件和 whiteout。
+      - 不要对挂载点 aufstest2/rootfs 执行 `du`，那样会把镜像也算进去。
     debrief: |
-      十个容器：完整拷贝要十个镜像那么大；用联合文件系统，是**一个镜像加十层薄薄的可写层**。
-      创建也快：不用复制，挂载一下就行；读同一个文件，内存里的缓存也可以只有一份。
+      不用联合挂载，十个容器需要十份完整的副本；用了联合挂载，只需**一个镜像加十个很小的可写层**。由于不必复制文件，创建容器也更快，共用的文件在内存中也只需缓存一份。
 
-      真正的 Debian 镜像有几百 MB，省得更多。作业的这一部分到此做完。
+      真正的 Debian 镜像有几百 MB，节省的空间会更可观。
     says:
-      of-a-container: 你复制的是一个容器，把它自己的文件也带上了。先删掉这份拷贝，再复制镜像 aufstest1：`lxc-destroy -f -n fullcopy`
-      image: 复制的是镜像 aufstest1。
-      in-the-way: |
-        已经有一个 fullcopy 目录了，里面没有容器。`lxc-copy` 要自己建这个目录，先把它删掉：
-        `rm -r /var/lib/lxc/fullcopy`
-      full: fullcopy 是一份完整的拷贝，和镜像一样大。
-      full-saw: 还没有完整的拷贝。
+      of-a-container: 你复制的是一个容器，连同它自己的文件。请先删除副本，再复制镜像 aufstest1。
+      image: fullcopy 是镜像 aufstest1 的副本。
+      in-the-way: 目录 fullcopy 已存在，但它不是容器。`lxc-copy` 会自己创建目录，请先删除它。
+      full: fullcopy 是完整的副本，大小与镜像相同。
+      full-saw: 还没有完整的副本。
       full-look: '`du -sk /var/lib/lxc/fullcopy/rootfs`'
-      small: aufstest2 的可写层比完整拷贝小。
-      small-saw: 它并不小，或者还没有拷贝可比。
+      small: aufstest2 的可写层比完整副本小。
+      small-saw: 它并不更小，或者还没有可供比较的副本。
       small-look: '`du -sk /var/lib/lxc/aufstest2/writable /var/lib/lxc/fullcopy/rootfs`'
-      hash: 镜像没有变（和 /srv/base.sha256 对照）。
-      hash-saw: 镜像变了，变的是 {output}。改回去，或者按 `Esc u` 重新开始这一步。
-      hash-look: '`find /var/lib/lxc/aufstest1/rootfs -newer /srv/base.sha256`'
+      hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
+      hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
+      hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
     predict:
       share:
-        ask: 和完整拷贝相比，`aufstest2/writable` 有多大？
-        options: {all: 差不多一样大, tenth: 大约十分之一, hundredth: 几十分之一，甚至更少}
-        against: 那里没有镜像的内容，只有这个容器自己写的东西。
-        because: 可写层里只有它自己写的那几个小文件。（对整个 aufstest2 做 `du`，会把 rootfs 里看到的镜像也算进去。）
+        ask: 与完整副本相比，`aufstest2/writable` 有多大？
+        options:
+          all: 差不多大
+          tenth: 约十分之一
+          hundredth: 百分之几或更小
+        against: 其中没有镜像的文件，只有这个容器写入的内容。
+        because: 其中只有容器写入的几个小文件。如果对整个 aufstest2 执行 `du`，会通过 rootfs 把镜像也算进去。

@@ -1,380 +1,456 @@
 title: 'Raft: election and replication'
-asks: Simulate a scenario of the Raft protocol at work, and tell how it is handled
-explain: |
-  Tell it in your own words: how was a leader elected in your run? What did a write pass on its way from the client to the OK? Name the nodes and the terms.
+asks: Simulate a scenario of the Raft protocol and describe how it is handled
+explain: >-
+  Describe your own run. How was a leader elected? Which stages did a write go through between the
+  client's request and the OK? Name the nodes and the terms.
 about: |
-  One machine keeps your data. It dies, and the data are gone. So keep copies on five machines; but then they must agree on
-  what was written, and in which order, while any of them may die. That is consensus, and Raft is one way to it.
+  Data on a single machine is lost when that machine fails. Copies on five machines are safer, but
+  the machines must then agree on what was written and in which order, even while some of them fail.
+  This problem is called consensus, and Raft is an algorithm that solves it.
 
-  Five real Raft processes run on your own machine. You will see how a leader is elected, what happens when it dies, and what a
-  write must pass before it counts. The world runs 25 times slower than life, or slower still, so that you can watch.
+  In this lab, five real Raft processes run on your computer. You will see how they elect a leader,
+  what happens when the leader fails, and how a write is replicated. Time runs at least 25 times
+  slower than normal, so that you can follow it.
 
 steps:
   meet:
     title: Meet the five nodes
     goal: |
-      Find the leader, then write to a node that is **not** the leader.
+      Find the leader, then write to a node that is **not** the leader. Watch where {follower:1}
+      sends your request.
 
-      Each of the five nodes n1 to n5 has a role (leader, follower or candidate) and counts terms. Watch the way of your request: it
-      comes to {follower:1}. Where does it go then?
-    do: [Write a value.]
+      Each node keeps a **log**: a numbered list of all writes. One node, the **leader**, decides
+      their order, and the **followers** copy it. Raft numbers its elections, and the current number
+      is called the **term**.
+    do:
+      - Write a value.
     hints:
-      - A follower does not handle writes itself, but it knows who leads.
-      - The picture tells the role of every node.
+      - A follower does not handle writes itself, but it knows which node is the leader.
+      - The diagram shows the role of every node.
     debrief: |
-      A client may talk to any node. A follower **forwards** the request to the leader: one node alone decides the order
-      of writes, and only so can five logs be the same.
+      A client may contact any node. A follower **forwards** the request to the leader. Because a
+      single node decides the order of writes, all five logs can be identical.
 
-      *On a real machine* a client is told several addresses, and tries the next when one does not answer. This port speaks
-      Redis's protocol: `redis-cli -h {follower:1}` works as well.
+      *In a real cluster*, a client is given several addresses and tries the next one when a node
+      does not answer. These nodes speak the Redis protocol, so `redis-cli -h {follower:1}` works
+      too.
     says:
-      forwarded: A follower gets a write, forwards it to the leader and brings the client its answer.
-      forwarded-saw: No client has written through a follower and had its answer yet.
-      forwarded-look: '`lab client {follower:1} SET {key} {value}` asks a follower.'
-      asked-the-leader: |
-        You asked the leader ({leader}) itself, so there was nothing to forward. Ask another one:
-        `lab client {follower:1} SET {key} {value}`
+      forwarded: >-
+        A follower receives a write, forwards it to the leader, and returns the reply to the client.
+      forwarded-saw: No write through a follower has been answered yet.
+      forwarded-look: '`lab client {follower:1} SET {key} {value}` writes through a follower.'
+      asked-the-leader: >-
+        You wrote directly to the leader, {leader}, so nothing was forwarded. Write to a follower
+        instead.
     predict:
       leader:
-        ask: Who is the leader now?
-        against: The others follow another node.
-        because: All others name it as their leader.
+        ask: Which node is the leader now?
+        against: The other nodes follow a different node.
+        because: All the other nodes name it as their leader.
 
   candidacy:
     title: follower → candidate → leader
     goal: |
-      All five nodes have just been started again, so all are followers. Let time run, and watch how one of them becomes the leader.
+      All five nodes have just restarted as followers, and time is frozen. Let time run, and watch
+      one of them become the leader.
 
-      Most steps begin with a **new** cluster: what was written before is gone, and terms begin at 1 again. Time is frozen. Votes of before are still
-      told: they are on disk. Each follower has an election timer of a random length. Whose timer
-      runs out first becomes a candidate: it begins a new term, votes for itself and asks the others for their votes.
-    do: [Let time run.]
+      Each follower has an **election timer** of random length. When its timer expires, the node
+      becomes a **candidate**: it starts a new term, votes for itself, and asks the others for their
+      votes.
+
+      Most steps start with a new cluster, so earlier writes are gone. The votes that you see now
+      are from the last election: nodes store them on disk.
+    do:
+      - Let time run.
     hints:
       - Nothing happens while time is frozen.
-      - A majority is more than half of all five.
+      - A majority is more than half of all five nodes.
     debrief: |
-      A whole candidacy (§5.2 of the Raft paper, Ongaro and Ousterhout 2014): the timer runs out → term + 1 → a vote for oneself → RequestVote to
-      everybody → votes of a **majority** → leader. The timers are random, so that mostly one node wakes first and
-      one round is enough.
+      You have seen a complete election (§5.2 of the Raft paper, Ongaro and Ousterhout 2014). A
+      timer expires; the node increments its term, votes for itself and sends RequestVote to all the
+      others; with the votes of a **majority**, it becomes the leader.
+
+      The timers are random so that one node usually times out well before the others, and a single
+      round is enough.
     says:
-      won: A node stands for election, is granted votes, and becomes the leader of the same term.
-      won-saw: Nobody has been elected yet.
-      still-frozen: 'Time is still frozen, and no timer runs: `lab thaw`'
+      won: A node becomes a candidate, receives votes, and becomes the leader of that term.
+      won-saw: No node has been elected yet.
+      still-frozen: Time is still frozen, so no timer can expire.
     predict:
       votes:
-        ask: Five nodes. How many votes does a candidate need, its own included?
-        options: {'2': '2', '3': '3', '4': '4', '5': '5'}
-        against: It takes a majority of all five, and not one vote more.
-        because: |
-          Its own and two more. Any two majorities share a node, and a node votes once a term; so a term never has two
-          leaders.
+        ask: In a cluster of five nodes, how many votes does a candidate need, including its own?
+        against: It needs the smallest number that is a majority of five.
+        because: >-
+          It needs its own vote and two more. Any two majorities share a node, and a node votes only
+          once per term, so a term never has two leaders.
 
   heartbeat:
-    title: Who sends what
+    title: Heartbeats and vote requests
     goal: |
-      **Cut** the way from {leader} to {follower:1}, so that it is deaf to its leader, and see what it sends when its timer runs out.
+      **Cut** the link from {leader} to {follower:1}, and see what {follower:1} sends when its
+      election timer expires.
 
-      A leader sends heartbeats, and each one starts the followers' timers anew. To cut this one direction is enough: {leader} may
-      still hear {follower:1}.
+      A **heartbeat** is a periodic message that resets a follower's timer. It is enough to cut this
+      one direction: {leader} can still hear {follower:1}.
     do:
-      - Cut the way from {leader} to {follower:1}, in this direction alone.
-      - 'When {follower:1} is a candidate and {leader} has stepped down: mend the link.'
+      - Cut the link from {leader} to {follower:1}, in this direction only.
+      - Once {follower:1} is a candidate and {leader} has stepped down, repair the link.
     hints:
-      - A heartbeat is an AppendEntries without entries.
-      - What would you ask the others for, if you took the leader for dead?
+      - A heartbeat is an AppendEntries message without any entries.
+      - What does a node need from the others if it believes that the leader has failed?
     debrief: |
-      A follower never sends heartbeats, it **answers**. AppendEntries (heartbeats too) come from the leader alone,
-      RequestVotes from candidates alone.
+      A follower only **replies**. Only the leader sends AppendEntries, including heartbeats, and
+      only candidates send RequestVote.
 
-      A follower that hears nothing stands for election in a higher term; and the old leader steps down as soon as it sees a
-      higher term (§5.1), though nothing was wrong with it.
+      A follower that hears nothing starts an election in a higher term. The old leader steps down
+      as soon as it sees that term (§5.1), even though it was working correctly.
     says:
-      silenced: 'A follower gets no heartbeat from {leader}, its timer runs out, it becomes a candidate; {leader} sees the higher term and steps down.'
-      silenced-saw: No follower has become a candidate for want of heartbeats and made {leader} step down yet.
-      silenced-look: '`lab cut --from {leader} --to {follower:1}` makes it deaf; its timer takes some seconds.'
-      wrong-direction: |
-        The other direction: you cut {follower:1} → {leader}, so {follower:1} still hears the heartbeats.
-        `lab heal; lab cut --from {leader} --to {follower:1}`
-      leads-no-more: |
-        {leader} leads no more, so it has no heartbeats to send that {follower:1} could miss. `Esc u` begins the step anew; let all live, and cut
-        one link.
-      dead: 'A node that is dead is silent for another reason. Let all live, and cut a link: `lab start {saw:who}`'
+      silenced: >-
+        A follower gets no heartbeats from {leader}, times out and becomes a candidate. {leader}
+        sees the higher term and steps down.
+      silenced-saw: No follower has timed out and made {leader} step down yet.
+      silenced-look: >-
+        Cut the link with `lab cut --from {leader} --to {follower:1}`, then wait a few seconds.
+      wrong-direction: >-
+        You cut the opposite direction, {follower:1} → {leader}, so {follower:1} still receives
+        heartbeats.
+      leads-no-more: >-
+        {leader} is no longer the leader, so it sends no heartbeats for {follower:1} to miss. Keep
+        all nodes running, and cut only one link.
+      dead: You stopped a node. This step needs all nodes running, with only one link cut.
     predict:
       heartbeats:
-        ask: Who sends heartbeats (AppendEntries)?
-        options: {leader: the leader, follower: the followers, candidate: a candidate}
-        against: Watch from where the AppendEntries start.
-        because: Every AppendEntries starts at the leader; followers send AppendEntriesReply.
+        ask: Which nodes send heartbeats (AppendEntries)?
+        options:
+          leader: the leader
+          follower: the followers
+          candidate: a candidate
+        against: Watch where the AppendEntries messages start.
+        because: Every AppendEntries comes from the leader. Followers send AppendEntriesReply.
       votes:
-        ask: Who sends RequestVote?
-        options: {leader: the leader, follower: the followers, candidate: a candidate}
-        against: Watch what its sender has just become.
-        because: A node becomes a candidate first, and asks for votes then.
+        ask: Which nodes send RequestVote?
+        options:
+          leader: the leader
+          follower: the followers
+          candidate: a candidate
+        against: Look at the role of the node that sends it.
+        because: A node first becomes a candidate, and then asks for votes.
 
   kill-leader:
     title: Kill the leader
-    goal: |
-      Kill the leader {leader}, and watch the other four: whose timer runs out first, and what is the new leader's term?
-    do: ['End its process, as `kill -9` does.']
+    goal: >-
+      Kill the leader, {leader}, and watch the other four nodes. Whose timer expires first, and what
+      is the new leader's term?
+    do:
+      - Kill its process, as `kill -9` would.
     hints:
-      - Can four nodes make a majority of five? Yes, three votes are enough.
-      - Nobody tells the followers that the leader died. They just hear no more heartbeats.
+      - Four nodes can still elect a leader, because three votes are enough. It takes a few seconds.
+      - >-
+        Nothing notifies the followers that the leader has failed. They just stop receiving
+        heartbeats.
     debrief: |
-      There are no death notices in Raft. A follower knows only that it has heard nothing for too long.
-      Each election begins a new term, so the new leader's term is always higher; and when the old leader comes back,
-      one look at the term tells it that it is out of date.
+      Raft has no failure notifications. A follower only knows that it has heard nothing for too
+      long.
+
+      Every election starts a new term, so the new leader's term is always higher. When the old
+      leader returns, the higher term shows it that it has been replaced.
     says:
-      too-few: |
-        Too few nodes are left. Three of the five make a majority, and an election takes one: `lab start {saw:who}`
-      only-paused: |
-        You paused {leader}: it sleeps, but its process is there. `lab kill {leader}`
-      killed-a-follower: |
-        You killed a follower. The leader {leader} lives and sends heartbeats, so there is no election. `lab kill {leader}`
+      too-few: Too few nodes are left. An election needs three of the five.
+      only-paused: You paused {leader}, but its process still exists. This step asks you to kill it.
+      killed-a-follower: >-
+        You killed a follower. The leader, {leader}, still sends heartbeats, so there is no
+        election.
     predict:
       term:
-        ask: Will the new leader's term be higher than that of the old one?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: The first thing that a candidate does is to raise its term.
-      notice:
-        ask: When do the others notice that the leader died?
+        ask: Will the new leader's term be higher than the old leader's?
         options:
-          at-once: at once, the connection breaks
-          after-timeout: when their own election timer runs out
-          told: when a node tells them
-        against: How could they tell a dead leader from a bad network?
-        because: A broken connection proves nothing; it may be the network.
+          'yes': 'yes'
+          'no': 'no'
+        because: The first thing that a candidate does is to increment its term.
+      notice:
+        ask: When do the other nodes notice that the leader has failed?
+        options:
+          at-once: immediately, when the connection breaks
+          after-timeout: when their election timer expires
+          told: when another node notifies them
+        against: How could they distinguish a failed leader from a network problem?
+        because: A broken connection proves nothing, because the network could be at fault.
 
   no-majority:
     title: Three of five are down
     goal: |
-      Kill three of the five nodes, the leader among them, and watch the terms of the two that are left.
+      Kill three of the five nodes, including the leader, and watch the terms of the other two.
 
-      When they have stood for election twice, check. (The check writes to one of them, to see what a client is told. That
-      takes some seconds.)
-    do: [End three processes.]
+      **Wait** until one of them has started two elections, then check the step. The check sends a
+      write to see what a client gets, which takes a few seconds.
+    do:
+      - Kill three processes, then wait.
     hints:
-      - Two live nodes have how many votes at most? And what is the majority?
-      - The majority is always that of **all** five nodes, not of those alive.
+      - How many votes can two nodes cast, and how many does a majority need?
+      - A majority is counted over **all** five nodes, not only the running ones.
     debrief: |
-      A majority is one of all five, not of those alive; else a network in two halves would have two leaders.
-      Two votes are never three. So the two stand for election again and again, and a client gets an error and not a
-      false OK. **Raft would rather not answer than answer wrongly.**
+      A majority is counted over all five nodes. If only the reachable nodes counted, a network
+      split in two would have two leaders.
+
+      Two nodes can never collect three votes, so they keep starting elections, and a client gets an
+      error instead of a false OK. **Raft prefers no answer to a wrong answer.**
     says:
-      three-down: Three nodes are down, and nobody leads.
-      three-down-saw: Fewer are down, or one still leads.
-      refused: A client that writes to one of the two gets an error, or no answer.
-      refused-saw: It was answered, or there is no candidate to write to.
-      again-and-again: A candidate was not elected, and tries again in a new term.
+      three-down: Three nodes are down, and there is no leader.
+      three-down-saw: The number of stopped nodes is not three, or there is still a leader.
+      refused: A write to one of the remaining nodes gets an error or no reply.
+      refused-saw: Neither node is a candidate yet, or the write was accepted.
+      refused-look: Wait until one of the two nodes is a candidate, then check again.
+      again-and-again: A candidate is not elected, and tries again in a new term.
       again-and-again-saw: No candidate has tried twice yet.
-      again-and-again-look: Each round takes some seconds.
-      still-a-majority: |
-        Those that are left are still a majority, and {saw:who} leads them. Kill it too: `lab kill {saw:who}`
-      one-sleeps: |
-        {saw:who} is paused, so only one node runs. See what two do: `lab resume {saw:who}`
-      one-left: |
-        Only one node is left. See what two do: `lab start {saw:who}`
-      leader-lives: |
-        The leader lives, and still leads: it has seen no higher term, though it can commit nothing any more. Let another live in
-        its place: `lab start {saw:who}`
+      again-and-again-look: Keep waiting. Each round takes a few seconds.
+      still-a-majority: >-
+        The remaining nodes are still a majority, and {saw:who} is their leader. Kill it too.
+      one-sleeps: '{saw:who} is paused, so only one node is running. This step needs two.'
+      one-left: Only one node is left. This step needs two.
+      leader-lives: >-
+        The leader is still running. It cannot commit anything, but it keeps its role because it has
+        seen no higher term. Start one follower again, then kill the leader.
     predict:
       elect:
         ask: Three of five nodes are down. Can the other two elect a leader?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: It takes three votes; there are two.
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: An election needs three votes, and there are only two.
 
   split-vote:
-    title: 'How else a candidacy ends: nobody wins'
+    title: A split vote
     goal: |
-      Bring it about that nobody wins. With **three** candidates in the same term that is certain.
+      Cause an election that nobody wins, by starting **three** candidates in the same term.
 
-      The old leader is dead, four followers are left, time is frozen. Each candidate votes for itself. How many votes can one of three get?
+      The old leader is down, four followers are left, and time is frozen. Each candidate votes for
+      itself. How many votes can any of the three get?
     do:
-      - Let the timer of {follower:1} run out.
-      - That of {follower:2} too.
-      - And that of {follower:3}.
+      - Make the timer of {follower:1} expire.
+      - Do the same for {follower:2}.
+      - Do the same for {follower:3}.
       - Let time run, and watch the terms.
     hints:
-      - A node has one vote a term. Three are given away already.
-      - After the split, a timer must run out before anything happens. That takes some seconds.
+      - A node has one vote per term, and three of the four votes are already cast.
+      - After the split vote, nothing happens until a timer expires. That takes a few seconds.
     debrief: |
-      A split vote does no harm. Nobody is elected, the term is wasted, and when a timer runs out there is an
-      election in a higher term. The timers are drawn anew each time, so it seldom happens twice (§5.2). That is all that
-      the randomness is for.
+      A split vote does no harm. The term ends without a leader, and the next timer to expire starts
+      an election in a higher term.
+
+      Each node picks a new random timeout every time, so split votes rarely repeat (§5.2). This is
+      the reason why the timers are random.
     says:
-      split: Several nodes stand for election in one term and none wins it; a later term has a leader.
-      split-saw: No split vote has been followed by a leader in a later term yet.
-      one-won: |
-        A candidate got three votes and won, so nothing was split. `Esc u` begins the step anew; before time runs, let the timers of three
-        nodes run out.
-      still-frozen: |
-        Time is still frozen. When nobody can get three votes any more, `lab thaw` lets the rest happen.
+      split: Several candidates run in one term and none wins. A later term has a leader.
+      split-saw: There has not yet been a split vote followed by a successful election.
+      one-won: >-
+        A candidate got three votes and won, so the vote was not split. Make the timers of three
+        nodes expire before you let time run.
+      still-frozen: >-
+        Time is still frozen. Once no candidate can get three votes, let it run with `lab thaw`.
     predict:
       next:
         ask: What happens after a split vote?
         options:
-          same-term: they vote again in the same term
-          higher-term: a timer runs out, and they vote in a higher term
-          never: they are stuck
-        against: No vote can be taken back in its term, and the timers run on.
-        because: A vote cannot be taken back within its term. So there must be a new one.
+          same-term: the nodes vote again in the same term
+          higher-term: a timer expires, and they vote in a higher term
+          never: the cluster is stuck
+        against: A vote cannot be changed within its term, and the timers keep running.
+        because: A vote cannot be changed within its term, so a new term is needed.
 
   another-wins:
-    title: 'How else a candidacy ends: another wins'
+    title: Losing an election
     goal: |
-      Let **two** nodes stand for election in the same term, and one of them get the votes of both others.
+      Start **two** candidates in the same term, and let one of them get the votes of both remaining
+      nodes.
 
-      The old leader is dead, time is frozen. Watch the one that loses: what does the winner send to it, and what does it become?
+      The old leader is down, and time is frozen. Watch the loser: what does the winner send to it,
+      and what role does it take?
     do:
-      - Let the timer of {follower:1} run out.
-      - That of {follower:2} too, in the same term.
-      - Bring the oldest message to its receiver; again and again, until one has both votes.
+      - Make the timer of {follower:1} expire.
+      - Do the same for {follower:2}, in the same term.
+      - Deliver the oldest message. Repeat until one candidate has both votes.
       - Let time run.
     hints:
-      - A node votes for whose request arrives first.
-      - A heartbeat carries its term. If that is not below one's own, the term has a leader.
+      - A node votes for the candidate whose request arrives first.
+      - >-
+        A heartbeat carries its term. If that term is at least the candidate's own, the election is
+        over.
     debrief: |
-      Now you have seen all three ends: it wins, nobody wins, another wins.
-      A candidate that gets an AppendEntries whose term is **not below** its own accepts the sender and goes back to
-      being a follower; if the term is below, it refuses and goes on (§5.2).
+      You have now seen all three outcomes for a candidate: it wins, nobody wins, or another node
+      wins.
+
+      If a candidate receives an AppendEntries whose term is **at least** its own, it accepts the
+      sender as leader and becomes a follower. If the term is lower, it rejects the message and
+      stays a candidate (§5.2).
     says:
-      returned: A candidate hears from the leader of its own term, and goes back to being a follower.
-      returned-saw: No candidate has given way to another's victory yet.
-      by-hand: Before time runs, one candidate has the votes of two others.
-      by-hand-saw: When time ran, no candidate had two votes of others yet.
-      no-rival: |
-        The winner had no rival in its term, or time ran before it had its votes. `Esc u` begins the step anew; before time runs, let the
-        timers of two nodes run out, and bring the requests of one of them to the others.
-      one-each: |
-        Each of the two has got one vote, so neither can win any more. `Esc u` begins the step anew; then bring the requests of one of them to
-        both others before you bring those of its rival.
-      still-frozen: Time is still frozen. When one candidate has both votes, `lab thaw` lets the rest happen.
+      returned: A candidate hears from the leader of its own term and becomes a follower again.
+      returned-saw: No candidate has yielded to a winner yet.
+      by-hand: While time is frozen, one candidate gets the votes of two other nodes.
+      by-hand-saw: No candidate got two other votes while time was frozen.
+      no-rival: >-
+        The winner had no rival in its term, or time ran before it had its votes. Keep time frozen,
+        make two timers expire, and deliver one candidate's requests.
+      one-each: >-
+        Each candidate got one vote, so neither can win. Deliver both requests of one candidate
+        before those of its rival.
+      still-frozen: >-
+        Time is still frozen. Once one candidate has both votes, let it run with `lab thaw`.
     predict:
       role:
-        ask: A candidate gets an AppendEntries from a leader of the same term. What does it become?
-        options: {candidate: it stays a candidate, follower: a follower, leader: the leader}
+        ask: >-
+          A candidate receives an AppendEntries from a leader of the same term. What is its role
+          afterwards?
+        options:
+          candidate: still a candidate
+          follower: a follower
+          leader: the leader
         against: How many leaders can one term have?
-        because: A term has one leader. As there is one, this node cannot win any more.
+        because: A term has at most one leader, so this candidate can no longer win.
 
   write:
-    title: What a write must pass
+    title: The stages of a write
     goal: |
-      Write to the leader {leader} while time is frozen, and carry the messages by hand, one by one.
+      Write to the leader, {leader}, while time is frozen, and deliver the messages one by one.
+      Watch which reply commits the entry, and when the client gets its OK.
 
-      See which reply makes the entry committed, and when the client gets its OK. A committed entry is *applied*: the node
-      carries it out on its data, which the paper calls the *state machine*.
+      A log entry is **committed** when it can no longer be lost. It is **applied** when a node
+      executes it on its data, which the paper calls the *state machine*.
     do:
-      - 'Write in the background (`&`): the answer comes later.'
-      - Bring the oldest message to its receiver; again and again, until the entry is committed.
+      - Write in the background (`&`), because the reply comes later.
+      - Deliver the oldest message. Repeat until the entry is committed.
     hints:
-      - The leader counts as one copy. How many more for five nodes?
-      - Each follower takes two messages, one from the leader and one back.
+      - The leader's log counts as one copy. How many more make a majority of five?
+      - 'Each follower needs two messages: one from the leader, and its reply.'
     debrief: |
-      The order is: into the leader's log → copied to a **majority** → committed (commitIndex) → applied to the state
-      machine (lastApplied) → answered.
+      A write is appended to the leader's log, replicated to a **majority**, committed
+      (commitIndex), applied to the state machine (lastApplied), and only then answered.
 
-      A follower that lacks the entry does no harm: the leader keeps sending until it has it.
-      A follower learns that an entry is committed with the next AppendEntries.
+      It does not matter that some followers lack the entry, because the leader keeps sending it.
+      Followers learn that an entry is committed from the next AppendEntries.
     says:
-      in-order: 'While time is frozen, a leader has an entry in its log, commits it and applies it, in this order.'
-      in-order-saw: 'No entry was committed while time was frozen.'
-      in-order-look: "`lab log {leader}` shows the leader's log."
-      by-itself: |
-        Time runs, so the messages go by themselves, too fast to see which one makes an entry committed. `Esc u` begins the step anew; leave time frozen.
-      shell-waits: &shell-waits |
-        Your shell waits for the OK, which does not come while time is frozen. Press Ctrl-C to go on; the entry stays in the log.
-      on-its-way: &on-its-way |
-        {saw:who} does not lead, and forwards your write to {leader}. That is a message too, and waits like all others (if your shell waits
-        for the OK, press Ctrl-C first): `lab deliver`
+      in-order: >-
+        While time is frozen, the leader appends an entry, commits it and applies it, in that order.
+      in-order-saw: No entry was committed while time was frozen.
+      in-order-look: '`lab log {leader}` shows the leader''s log.'
+      by-itself: >-
+        Time is running, so the messages arrive too quickly to see which one commits the entry. Keep
+        time frozen in this step.
+      shell-waits: >-
+        Your shell is waiting for the OK, which cannot arrive while time is frozen. Press Ctrl-C to
+        continue; the entry stays in the log.
+      on-its-way: >-
+        {saw:who} is not the leader, so it forwards your write to {leader}. That message has to be
+        delivered too. If your shell is waiting, press Ctrl-C first.
     predict:
       copies:
-        ask: When the leader commits the entry, how many logs does it know to hold it, its own included?
-        options: {'1': '1', '2': '2', '3': '3', '5': '5'}
+        ask: When the leader commits the entry, how many copies does it know of, including its own?
         against: It commits as soon as a majority has the entry.
-        because: With the third copy there is a majority, and the leader commits at once. It does not wait for the other two.
+        because: >-
+          The third copy makes a majority, and the leader commits immediately. It does not wait for
+          the other two nodes.
       order:
-        ask: Which order is right?
+        ask: Which order is correct?
         options:
-          apply-first: apply → commit → answer
-          commit-first: commit → apply → answer
-          answer-first: answer → commit → apply
-        against: What is not committed may still be overwritten.
-        because: An entry that is not committed may yet be overwritten, so it must be neither applied nor answered.
+          apply-first: apply → commit → reply
+          commit-first: commit → apply → reply
+          answer-first: reply → commit → apply
+        against: An entry that is not committed may still be overwritten.
+        because: >-
+          An uncommitted entry may still be overwritten, so it must not be applied or acknowledged.
 
   lost-letter:
     title: A message is lost
     goal: |
-      Write, lose the message that brings the entry to {follower:1}, and let time run.
+      Write a value, drop the message that carries the entry to {follower:1}, and let time run.
 
-      When does the client get its OK? And how does {follower:1} get the entry all the same?
+      When does the client get its OK, and how does {follower:1} get the entry after all?
     do:
-      - Write in the background; time is frozen.
-      - Lose the message for {follower:1}.
+      - Write in the background, because time is frozen.
+      - Drop the message to {follower:1}.
       - Let time run.
     hints:
-      - The client's answer waits for a majority. Is {follower:1} needed for it?
-      - A leader remembers how far the log of each follower reaches.
+      - The reply to the client waits for a majority. Does that have to include {follower:1}?
+      - The leader tracks how much of the log each follower has.
     debrief: |
-      The client's answer waits for a **majority**, not for the slowest. To a follower that is behind, the leader sends the
-      missing entries again and again, without limit, **even after it has answered the client**, until it has them.
-      To get the same AppendEntries twice does no harm.
+      The reply to the client waits for a **majority**, not for the slowest node. The leader keeps
+      resending missing entries to a follower that is behind, **even after it has answered the
+      client**. Receiving the same AppendEntries twice is harmless.
 
-      A client that hears nothing may ask again too, and that is another matter: `SET` twice is the same as once, but `INCR`
-      twice may count twice, for the first one may have been carried out.
+      A client's retry is different, because its first request may have been executed. Repeating
+      `SET` changes nothing, but repeating `INCR` may count twice.
     says:
-      retried: An entry was lost on its way to a follower; it was committed without that one, and sent again.
-      retried-saw: No lost entry was committed and then sent again yet.
-      retried-look: '`lab log {follower:1}` shows what it has.'
-      nothing-lost: 'Time runs, and messages arrive before you can lose one. Stop it, then write: `lab freeze`'
-      shell-waits: *shell-waits
-      on-its-way: *on-its-way
-      still-frozen: Time is still frozen. When the message is lost, `lab thaw` lets the rest happen.
+      retried: >-
+        An entry is lost on its way to a follower, is committed without that follower, and is sent
+        again.
+      retried-saw: No lost entry has been committed and resent yet.
+      retried-look: '`lab log {follower:1}` shows that follower''s log.'
+      nothing-lost: >-
+        Time is running, so messages arrive before you can drop one. Freeze time, then write.
+      shell-waits: >-
+        Your shell is waiting for the OK, which cannot arrive while time is frozen. Press Ctrl-C to
+        continue; the entry stays in the log.
+      on-its-way: >-
+        {saw:who} is not the leader, so it forwards your write to {leader}. That message has to be
+        delivered too. If your shell is waiting, press Ctrl-C first.
+      still-frozen: >-
+        Time is still frozen. Once you have dropped the message, let it run with `lab thaw`.
     predict:
       waits:
-        ask: One follower lacks the entry. Who must have it before the client gets its OK?
-        options: {all: all five nodes, majority: a majority, slowest: the slowest}
-        against: Then one slow node could stop all the others.
-        because: A majority has it, so it is committed and answered. That is why one slow node does not slow the cluster.
+        ask: One follower lacks the entry. Which nodes must have it before the client gets its OK?
+        options:
+          all: all five nodes
+          majority: a majority
+          slowest: the slowest node
+        against: In that case, one slow node could stall the whole cluster.
+        because: >-
+          Once a majority has the entry, it is committed and acknowledged. One slow node therefore
+          does not slow down the cluster.
 
   catch-up:
     title: A crashed follower comes back
     goal: |
-      Kill the follower {follower:1}, write while it is away, and start it again.
+      Kill the follower {follower:1}, write while it is down, and start it again.
 
-      Watch its log: how does it get what it missed?
+      Watch its log. How does it get the entry that it missed?
     do:
-      - End its process.
-      - Write while it is away.
-      - Start it again, on the same disk.
+      - Kill its process.
+      - Write while it is down.
+      - Start it again, with the same disk.
     hints:
-      - Four nodes still make a majority, so writes go on.
-      - 'The order matters: kill, then write, then start.'
+      - Four nodes are still a majority, so writes continue.
+      - 'The order matters: kill, write, start.'
     debrief: |
-      A restart loses the role, the commit index and what was applied; term, vote and log were on the disk. So a node wakes as
-      a follower. The leader's AppendEntries name the entry before (prevLogIndex); where that does not fit, the follower
-      refuses, the leader goes back and tries again until it fits, and then sends all that is missing (§5.3). Nobody has to
-      repair anything.
+      A node stores its term, vote and log on disk. Its role and commit index are lost in a crash,
+      so it restarts as a follower.
 
-      You have done elections and replication by your own hand. The next lab: partition and safety.
+      Each AppendEntries names the preceding entry (prevLogIndex). If the follower's log does not
+      match there, it rejects the message, and the leader retries from an earlier entry. Once the
+      logs match, the leader sends everything that is missing (§5.3). No manual repair is needed.
+
+      The next lab is about network partitions and safety.
     says:
-      caught-up: A node goes down, something is written meanwhile, and it gets the entry after its start.
-      caught-up-saw: No node has missed a write and caught up with it after a start yet.
-      caught-up-look: '`lab log {follower:1}` shows what it has. First kill, then write, then start.'
-      written-before: |
-        All were alive when you wrote, so nobody has anything to catch up with. First kill, then write, then start.
-      too-few: |
-        Too few nodes are left to commit anything: three of the five make a majority. `lab start {saw:who}`
-      killed-the-leader: |
-        That was the leader, so the others elect a new one first. Then write to one that lives: `lab client {follower:1} SET {key} {other}`
-      still-down: '{saw:who} is still down, and misses what was written: `lab start {saw:who}`'
-      only-paused: |
-        A pause puts {follower:1} to sleep, with its process and memory; that is no crash. `lab kill {follower:1}`
+      caught-up: A node goes down, misses a write, and receives the entry after it restarts.
+      caught-up-saw: No node has missed a write and caught up yet.
+      caught-up-look: '`lab log {follower:1}` shows its log. The order is: kill, write, start.'
+      written-before: >-
+        All nodes were running when you wrote, so none of them missed anything. Kill a follower
+        first, then write, then start it.
+      too-few: Too few nodes are left to commit anything. A majority needs three of the five.
+      killed-the-leader: >-
+        You killed the leader, so the others must elect a new one first. Then write to a running
+        node.
+      still-down: '{saw:who} is still down, so it cannot catch up.'
+      only-paused: >-
+        You paused {follower:1}. That is not a crash, because its process and memory are intact.
     predict:
       answered:
-        ask: While a follower is down, can a write be committed?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: Three of the five are a majority, and as many are still there.
+        ask: Can a write be committed while one follower is down?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: A majority needs three of the five nodes, and four are running.
       role:
-        ask: In what role does a node begin after its restart?
-        options: {leader: leader, follower: follower, candidate: candidate}
-        against: Its role is not on disk, and much may have happened meanwhile.
-        because: Every node wakes as a follower. The role is not on disk; term, vote and log are.
+        ask: Which role does a node have right after a restart?
+        against: The role is not stored on disk, and the cluster may have changed in the meantime.
+        because: >-
+          Every node starts as a follower. The disk holds its term, vote and log, but not its role.

@@ -10,26 +10,27 @@ vars:
   other: {from: 100, to: 999}
 
 steps:
-  # Five nodes, one leader; a follower passes a client on.
+  # A follower forwards a client's request to the leader.
   - id: meet
     points: 5
-    # Slower still, so that one sees the way of the request.
+    # Even slower, so that the request can be followed.
     setup: [calm, speed 0.01]
     do:
       - type: lab client {follower:1} SET {key} {value}
-        # Whatever was written, and through whichever follower.
+        # Any value counts, through any node.
         done: &forwarded
           as: forwarded
           seen:
             - who: $f
               raft: {asked: {request: $r, text: $x, forwarded_to: $l}}
-            # No read.
+            # It must be a write, not a read.
             - who: $l
               raft: {appended: {entries: [{text: $x}]}}
             - who: $f
               raft: {answered: {request: $r}}
     predict:
       - id: leader
+        hints: [2]
         options: nodes
         is: leader
         answer: {node: leader}
@@ -41,11 +42,12 @@ steps:
             events: [{who: was:leader, raft: {asked: {forwarded_to: null}}}]
             never: [{raft: {asked: {forwarded_to: $l}}}]
         say: asked-the-leader
+        fix: lab client {follower:1} SET {key} {value}
         at_once: true
         make:
           - client leader SET {key} {value}
 
-  # Follower → candidate → leader, from a standing start.
+  # A complete election, starting from five followers.
   - id: candidacy
     points: 10
     setup:
@@ -58,6 +60,7 @@ steps:
       - lab thaw
     predict:
       - id: votes
+        hints: [2]
         options: ['2', '3', '4', '5']
         is: '3'
         after: &won
@@ -76,15 +79,16 @@ steps:
     mistakes:
       - when: {clock: frozen}
         say: still-frozen
+        fix: lab thaw
         make: []
 
-  # Who sends what: a follower that hears nothing stands for election.
+  # A follower that gets no heartbeats starts an election.
   - id: heartbeat
     points: 10
     setup: [calm]
     do:
       - type: lab cut --from {leader} --to {follower:1}
-        # Whichever follower it was. Who mends it before the timer has run out cuts it once more.
+        # Any follower counts. If the link is repaired before the timeout, it must be cut again.
         done:
           any:
             - &silenced
@@ -105,10 +109,12 @@ steps:
         after: *silenced
     predict:
       - id: heartbeats
+        hints: [1]
         options: [leader, follower, candidate]
         is: leader
         after: {all: [*silenced, {seen: [{link: {sent: {kind: AppendEntries}}}]}]}
       - id: votes
+        hints: [2]
         options: [leader, follower, candidate]
         is: candidate
         after: {all: [*silenced, {seen: [{link: {sent: {kind: RequestVote}}}]}]}
@@ -120,18 +126,21 @@ steps:
     mistakes:
       - when: {all: [{link: {from: was:follower, to: was:leader, is: cut}}, *whole, {not: *silenced}]}
         say: wrong-direction
+        fix: lab heal; lab cut --from {leader} --to {follower:1}
         at_once: true
         make:
           - cut --from follower --to leader
-      # It was killed, or heard of a higher term from others.
+      # The leader was killed, or learned of a higher term from another node.
       - when: {all: [{not: *whole}, {not: {node: {who: was:leader, is: leader}}}, {not: *silenced}]}
         say: leads-no-more
+        restart: true
         at_once: true
         make:
           - kill leader
           - cut --from was:leader --to was:follower:1
       - when: {node: {who: down, is: down}}
         say: dead
+        fix: lab start {saw:who}
         at_once: true
         make:
           - kill follower
@@ -150,6 +159,7 @@ steps:
         after: {one_leader: {not: [was:leader]}}
         answer: {yes: {node: {who: leader, term_above: was:leader}}}
       - id: notice
+        hints: [2]
         options: [at-once, after-timeout, told]
         is: after-timeout
         after: {seen: [{who: was:leader, process: {ended: {}}}, {raft: {state: {role: candidate, why: election_timeout}}}]}
@@ -157,7 +167,7 @@ steps:
       - *killed
       - one_leader: {not: [was:leader]}
     mistakes:
-      # Of three that are down, one at least is among these.
+      # If three nodes are down, at least one of these is among them.
       - when:
           all:
             - node: {who: down:3, is: down}
@@ -166,11 +176,13 @@ steps:
                 - node: {who: was:follower:2, is: down}
                 - node: {who: was:follower:3, is: down}
         say: too-few
+        fix: lab start {saw:who}
         at_once: true
         make:
           - kill leader follower:1 follower:2
       - when: {node: {who: was:leader, is: paused}}
         say: only-paused
+        fix: lab kill {leader}
         at_once: true
         make:
           - pause leader
@@ -180,6 +192,7 @@ steps:
             - node: {who: was:leader, is: leader}
             - node: {who: down, is: down}
         say: killed-a-follower
+        fix: lab kill {leader}
         make:
           - kill follower
 
@@ -188,11 +201,12 @@ steps:
     points: 10
     setup: [calm]
     do:
-      # Who kills one by one is told whom to kill next.
+      # If the nodes are killed one at a time, the mistakes name the next one.
       - type: lab kill {leader} {follower:1} {follower:2}
         done: {node: {who: down, is: down}}
     predict:
       - id: elect
+        hints: [1, 2]
         options: ['yes', 'no']
         is: 'no'
         after: &again
@@ -227,18 +241,21 @@ steps:
             - not: {node: {who: down:3, is: down}}
             - node: {who: leader, is: leader}
         say: still-a-majority
+        fix: lab kill {saw:who}
         at_once: true
         make:
           - kill leader follower:1
           - wait: {one_leader: {}, within: 60s}
       - when: {all: [{node: {who: down:3, is: down}}, *paused]}
         say: one-sleeps
+        fix: lab resume {saw:who}
         at_once: true
         make:
           - kill leader follower:1 follower:2
           - pause was:follower:3
       - when: {node: {who: down:4, is: down}}
         say: one-left
+        fix: lab start {saw:who}
         at_once: true
         make:
           - kill leader follower:1 follower:2 follower:3
@@ -247,11 +264,12 @@ steps:
             - node: {who: leader, is: leader}
             - node: {who: down:3, is: down}
         say: leader-lives
+        fix: lab start {saw:who}
         at_once: true
         make:
           - kill follower:1 follower:2 follower:3
 
-  # The end of a candidacy that nobody wants: nobody wins.
+  # A split vote.
   - id: split-vote
     points: 15
     setup:
@@ -259,13 +277,14 @@ steps:
       - still
       - kill leader
     do:
-      # Where three of four stand, whoever they are, nobody gets three votes.
+      # With any three of the four as candidates, none can get three votes.
       - lab step {follower:1} timer
       - lab step {follower:2} timer
       - lab step {follower:3} timer
       - lab thaw
     predict:
       - id: next
+        hints: [1]
         options: [same-term, higher-term, never]
         is: higher-term
         after: &split
@@ -285,6 +304,7 @@ steps:
     mistakes:
       - when: {all: [{one_leader: {}}, {not: *split}]}
         say: one-won
+        restart: true
         at_once: true
         make:
           - step follower:1 timer
@@ -295,7 +315,7 @@ steps:
         make:
           - step follower:1 timer
 
-  # The third end: another wins, and the candidate goes back.
+  # A candidate loses to another one and becomes a follower again.
   - id: another-wins
     points: 10
     setup:
@@ -303,7 +323,7 @@ steps:
       - still
       - kill leader
     do:
-      # Whichever two they are.
+      # Any two followers count.
       - type: lab step {follower:1} timer
         done:
           any:
@@ -315,7 +335,7 @@ steps:
             - seen: [{who: was:follower:2, raft: {state: {role: candidate}}}]
             - seen: [{who: was:follower:3, raft: {state: {role: candidate}}}]
             - seen: [{who: was:follower:4, raft: {state: {role: candidate}}}]
-      # Again and again.
+      # Repeated until its postcondition holds.
       - type: lab deliver
         done: &for-one
           as: by-hand
@@ -325,6 +345,7 @@ steps:
       - lab thaw
     predict:
       - id: role
+        hints: [2]
         options: [candidate, follower, leader]
         is: follower
         after: &returned
@@ -342,6 +363,7 @@ steps:
     mistakes:
       - when: {all: [{one_leader: {}}, {not: {all: [*returned, *for-one]}}]}
         say: no-rival
+        restart: true
         at_once: true
         make:
           - step follower:1 timer
@@ -349,6 +371,7 @@ steps:
           - wait: {one_leader: {}, within: 60s}
       - when: {all: [{clock: frozen}, {seen: [&granted {raft: {vote: {term: $t, granted: true}}}, *granted]}, {not: *for-one}]}
         say: one-each
+        restart: true
         at_once: true
         make:
           - step was:follower:1 timer
@@ -360,7 +383,7 @@ steps:
         make:
           - step follower:1 timer
 
-  # A write under the finger: log, majority, commit, apply, answer.
+  # The stages of a write: append, replicate, commit, apply, reply.
   - id: write
     points: 10
     setup:
@@ -368,9 +391,9 @@ steps:
       - still
     do:
       - type: lab client {leader} SET {key} {other} &
-        # Whatever was written.
+        # Any value counts.
         done: &appended {seen: [{raft: {asked: {text: $x}}}, {raft: {appended: {entries: [{text: $x}]}}}]}
-      # Again and again; whoever picks messages needs fewer.
+      # Repeated. Fewer deliveries are needed if the student picks the messages.
       - type: lab deliver
         done: &in-order
           as: in-order
@@ -386,6 +409,7 @@ steps:
             frozen: true
     predict:
       - id: copies
+        hints: [1]
         options: ['1', '2', '3', '5']
         is: '3'
         after: *in-order
@@ -398,6 +422,7 @@ steps:
     mistakes:
       - when: {all: [{clock: running}, {not: *in-order}]}
         say: by-itself
+        restart: true
         at_once: true
         make: [thaw, 'client leader SET {key} {other}', freeze, thaw]
       - &on-its-way
@@ -408,6 +433,7 @@ steps:
                 events: [{raft: {asked: {text: $x, forwarded_to: $l}}}]
                 never: [{who: $l, raft: {appended: {entries: [{text: $x}]}}}]
         say: on-its-way
+        fix: lab deliver
         at_once: true
         make:
           - meanwhile: client follower:1 SET {key} {other}
@@ -423,7 +449,7 @@ steps:
         make:
           - meanwhile: client leader SET {key} {other}
 
-  # A lost letter: the leader tries again after the client has long had its answer.
+  # The leader resends a lost entry, even after it has answered the client.
   - id: lost-letter
     points: 10
     setup:
@@ -431,15 +457,16 @@ steps:
       - still
     do:
       - type: lab client {leader} SET {key} {value} &
-        # Whatever was written: an entry has not arrived.
+        # Any value counts, as long as its entry has not been delivered.
         done: {seen: {events: [&entry {link: {sent: {id: $m, to: $f, note: '*, entr*'}}}], never: [{link: {delivered: {id: $m}}}]}}
       - type: lab drop --from {leader} --to {follower:1}
         after: {clock: frozen}
-        # Whosever it was.
+        # A message to any follower counts.
         done: &lost {seen: [*entry, &dropped {link: {dropped: {id: $m}}}]}
       - lab thaw
     predict:
       - id: waits
+        hints: [1]
         options: [all, majority, slowest]
         is: majority
         after: &retried
@@ -456,6 +483,7 @@ steps:
     mistakes:
       - when: {all: [{clock: running}, {not: *lost}]}
         say: nothing-lost
+        fix: lab freeze
         at_once: true
         make:
           - thaw
@@ -470,7 +498,7 @@ steps:
     points: 10
     setup: [calm]
     do:
-      # Whichever follower it was, and whatever was written.
+      # Any follower and any value count.
       - type: lab kill {follower:1}
         done:
           any:
@@ -487,7 +515,8 @@ steps:
                         raft: {appended: {entries: [{index: $i, text: $x}]}}
                       - who: $f
                         process: {started: {}}
-                      # It tells all that it has when it starts.
+                      # A node also reports its old entries when it starts, so require a message
+                      # with the new one.
                       - link: {sent: {from: $l, to: $f, note: '*, entr*'}}
                       - who: $f
                         raft: {appended: {entries: [{index: $i}]}}
@@ -513,6 +542,7 @@ steps:
         done: {all: [*written, {not: {node: {who: down, is: down}}}]}
     predict:
       - id: answered
+        hints: [1]
         options: ['yes', 'no']
         is: 'yes'
         after: *missed
@@ -531,17 +561,20 @@ steps:
     mistakes:
       - when: {node: {who: down:3, is: down}}
         say: too-few
+        fix: lab start {saw:who}
         at_once: true
         make:
           - kill follower:1 follower:2 follower:3
       - when: {all: [{node: {who: was:leader, is: down}}, {not: *written}]}
         say: killed-the-leader
+        fix: lab client {follower:1} SET {key} {other}
         at_once: true
         make:
           - kill leader
-      # Another one than was offered.
+      # The student killed a different follower from the suggested one.
       - when: {all: [*written, {node: {who: was:follower, is: up}}, {node: {who: down, is: down}}]}
         say: still-down
+        fix: lab start {saw:who}
         at_once: true
         make:
           - kill follower:2
@@ -554,5 +587,6 @@ steps:
           - kill was:follower
       - when: {node: {who: was:follower, is: paused}}
         say: only-paused
+        fix: lab kill {follower:1}
         make:
           - pause follower

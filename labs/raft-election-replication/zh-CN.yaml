@@ -1,369 +1,351 @@
 title: Raft：选举与复制
 asks: 模拟 Raft 协议工作的一个场景，并叙述处理过程
-explain: |
-  用自己的话叙述：在你的这次运行里，leader 是怎样选出来的？一次写入从客户端发出，到收到 OK，经过了哪些节点、哪些步骤？请写出具体的节点和 term。
+explain: 请用自己的话叙述你的实验过程：leader 是怎样选出来的？一次写入从客户端发出到收到 OK，经过了哪些阶段？请写明涉及的节点和 term。
 about: |
-  数据只放在一台机器上，机器一坏，数据就没了。那就在五台机器上各放一份；可是写了什么、先写哪个，五台必须说法一致，
-  而其中任何一台随时可能倒下。这就是「共识」要解决的问题，Raft 是一种办法。
+  数据只存在一台机器上，机器一坏就会丢失。在五台机器上各存一份更安全，但即使有机器发生故障，它们也必须对写入的内容和顺序达成一致。这就是共识问题，Raft 是解决它的一种算法。
 
-  五个真正的 Raft 进程跑在你自己的机器上。你会看到 leader 怎么选出来、它死了以后会怎样、一次写入要过几关才算数。
-  世界慢放了 25 倍以上，来得及看。
+  本实验在你的电脑上运行五个真实的 Raft 进程。你将看到 leader 如何选出、leader 故障后会发生什么，以及一次写入如何复制。为了便于观察，时间至少放慢了 25 倍。
 
 steps:
   meet:
     title: 认识五个节点
     goal: |
-      找出谁是 leader，然后故意向一个**不是** leader 的节点写入。
+      先找出 leader，再向一个**不是** leader 的节点写入，观察 {follower:1} 把请求发往何处。
 
-      n1 到 n5 五个节点，各有角色（leader、follower 或 candidate）和 term（任期）。盯住你的请求：它先到 {follower:1}，
-      然后去了哪里？
-    do: [写入一个值。]
+      每个节点都保存一份**日志**，即按序编号的写入记录。写入的顺序由 **leader**（领导者）决定，**follower**（跟随者）照此复制。Raft 给每轮选举编号，这个编号称为 **term**（任期）。
+    do:
+      - 写入一个值。
     hints:
-      - follower 自己不处理写入，但它知道 leader 是谁。
-      - 图上标着每个节点的角色。
+      - follower 自己不处理写入，但它知道谁是 leader。
+      - 示意图上标出了每个节点的角色。
     debrief: |
-      客户端可以连任何一个节点。连到 follower 上，follower 就把请求**转给 leader**：
-      写入的顺序只由 leader 这一个节点决定，所以五份日志才可能一致。
+      客户端可以连接任意节点，follower 会把请求**转发**给 leader。写入顺序只由一个节点决定，五份日志才能保持一致。
 
-      *在真实的机器上*，客户端会记住好几个地址，一个不答就换下一个。这个端口用的是 Redis 协议，
-      所以 `redis-cli -h {follower:1}` 也能用。
+      *在真实集群中*，客户端会配置多个地址，一个节点没有响应就换下一个。这里的节点使用 Redis 协议，所以也可以用 `redis-cli -h {follower:1}` 连接。
     says:
-      forwarded: 一个 follower 收到写入，转给 leader，再把回答带给客户端。
-      forwarded-saw: 还没有客户端通过 follower 写入并得到回答。
-      forwarded-look: "`lab client {follower:1} SET {key} {value}` 就是去问一个 follower。"
-      asked-the-leader: |
-        你直接问了 leader（{leader}），它自己就办了，没有转发。换一个节点问：
-        `lab client {follower:1} SET {key} {value}`
+      forwarded: follower 收到写入请求，转发给 leader，再把响应返回给客户端。
+      forwarded-saw: 还没有经 follower 转发并得到响应的写入。
+      forwarded-look: '`lab client {follower:1} SET {key} {value}` 会通过 follower 写入。'
+      asked-the-leader: 你直接写给了 leader {leader}，因此没有发生转发。请改为向 follower 写入。
     predict:
       leader:
-        ask: 现在谁是 leader？
-        against: 其他节点跟随的是另一个。
-        because: 其他节点都认它当 leader。
+        ask: 现在哪个节点是 leader？
+        against: 其他节点跟随的不是这个节点。
+        because: 其他节点都承认它是 leader。
 
   candidacy:
     title: follower → candidate → leader
     goal: |
-      五个节点刚刚重新启动，所以都是 follower。让时间走起来，看怎么从中选出一个 leader。
+      五个节点刚刚重启，都是 follower，时间已冻结。请恢复时间，观察其中一个节点如何成为 leader。
 
-      大多数步骤都从一个**新的**集群开始：以前写入的都没有了，term 重新从 1 数起。时间是冻结的。图上还写着以前的选票，
-      因为它们存在磁盘上。每个 follower 都有一个选举计时器，时长是随机的。谁的先走完，谁就变成 candidate：
-      开一个新的 term，投自己一票，再向别人拉票。
-    do: [让时间走起来。]
+      每个 follower 都有一个时长随机的**选举计时器**。计时器超时后，节点成为 **candidate**（候选人）：它开始新的 term，先投自己一票，再向其他节点请求投票。
+
+      大多数步骤都从新集群开始，之前写入的数据不会保留。现在显示的投票来自上一次选举，因为节点把投票保存在磁盘上。
+    do:
+      - 恢复时间。
     hints:
-      - 时间还冻着的话，什么也不会发生。
-      - 多数，就是超过全部五个节点的一半。
+      - 时间冻结时，什么都不会发生。
+      - 多数是指超过全部五个节点的一半。
     debrief: |
-      一次完整的竞选（§5.2；论文指 Ongaro 和 Ousterhout 2014 年的 Raft 论文）：计时器到点 → term 加一 → 投自己一票 →
-      向所有人发 RequestVote → 收到**多数**的票 → leader。
-      计时器的时长是随机的，所以通常只有一个节点先到点，一轮就选出来了。
+      这就是一次完整的选举（见 Raft 论文 §5.2，Ongaro 与 Ousterhout，2014）：计时器超时后，节点把 term 加一，投自己一票，并向其他节点发送 RequestVote；得到**多数**选票后，它就成为 leader。
+
+      计时器的时长是随机的，通常会有一个节点明显先超时，所以一轮选举就能选出 leader。
     says:
-      won: 一个节点参加竞选，得到别人的票，在同一个 term 里成为 leader。
-      won-saw: 还没有人当选。
-      still-frozen: 时间还冻着，计时器不会走：`lab thaw`
+      won: 一个节点成为 candidate，获得选票，并成为该 term 的 leader。
+      won-saw: 还没有节点当选。
+      still-frozen: 时间仍然冻结，计时器不会超时。
     predict:
       votes:
-        ask: 五个节点，candidate 至少要几票才能当选？（算上它投给自己的那一票）
-        options: {'2': 2 票, '3': 3 票, '4': 4 票, '5': 5 票}
-        against: 要五个节点里的多数，一票也不用多。
-        because: |
-          自己一票，还要别人的两票。任意两个「多数」必有一个共同的节点，而每个节点在一个 term 里只投一票，
-          所以一个 term 里不可能有两个 leader。
+        ask: 在五个节点的集群中，candidate 需要几票才能当选（包括自己的一票）？
+        against: 所需票数是超过五的一半的最小整数。
+        because: 自己的一票再加两票。任意两个多数集合必有公共节点，而每个节点在一个 term 内只投一票，所以一个 term 不会有两个 leader。
 
   heartbeat:
-    title: 谁给谁发什么
+    title: 心跳与投票请求
     goal: |
-      **断开**从 {leader} 到 {follower:1} 的方向，让 {follower:1} 听不见 leader，看它的计时器走完以后发出什么。
+      **切断**从 {leader} 到 {follower:1} 的链路，观察 {follower:1} 的选举计时器超时后会发送什么。
 
-      leader 不停地发心跳，每来一次，follower 的计时器就从头走起。断这一个方向就够了：{leader} 还可以听见 {follower:1}。
+      **心跳**是周期性发送的消息，follower 每收到一次就重置计时器。只需切断这一个方向，{leader} 仍然可以收到 {follower:1} 的消息。
     do:
-      - 只断开 {leader} 到 {follower:1} 这个方向。
-      - 等 {follower:1} 成为 candidate、{leader} 退位以后，把链路接回来。
+      - 只切断从 {leader} 到 {follower:1} 这一个方向。
+      - 等 {follower:1} 成为 candidate、{leader} 退位后，恢复链路。
     hints:
-      - 心跳就是不带条目的 AppendEntries。
-      - 如果你以为 leader 死了，你会向别人要什么？
+      - 心跳就是不带日志条目的 AppendEntries 消息。
+      - 如果一个节点认为 leader 已经故障，它需要向其他节点请求什么？
     debrief: |
-      follower 从不发心跳，它只**回答**。AppendEntries 只由 leader 发（心跳也是一种 AppendEntries），
-      RequestVote 只由 candidate 发。
+      follower 只会**响应**请求。AppendEntries（包括心跳）只由 leader 发送，RequestVote 只由 candidate 发送。
 
-      听不见心跳的 follower 会带着更高的 term 参加竞选；旧 leader 一看到更高的 term
-      就退位（§5.1），哪怕它自己一点毛病也没有。
+      follower 收不到心跳，就会以更大的 term 发起选举。原 leader 即使工作正常，一看到更大的 term 也会立即退位（§5.1）。
     says:
-      silenced: "一个 follower 收不到 {leader} 的心跳，计时器走完，成为 candidate；{leader} 看到更高的 term，退位。"
-      silenced-saw: 还没有哪个 follower 因为收不到心跳而成为 candidate，让 {leader} 退位。
-      silenced-look: "`lab cut --from {leader} --to {follower:1}` 让它听不见；计时器要走几秒钟。"
-      wrong-direction: |
-        方向反了：你断的是 {follower:1} → {leader}，{follower:1} 照样收得到心跳。
-        `lab heal; lab cut --from {leader} --to {follower:1}`
-      leads-no-more: |
-        {leader} 已经不是 leader，不发心跳了，也就看不到 {follower:1} 收不到心跳会怎样。按 `Esc u` 重新开始这一步：不要杀节点，只断开一条链路。
-      dead: '死了的节点不出声，是另一回事。让节点都活着，只切断链路：`lab start {saw:who}`'
+      silenced: 一个 follower 收不到 {leader} 的心跳，超时后成为 candidate；{leader} 看到更大的 term 后退位。
+      silenced-saw: 还没有 follower 因超时而使 {leader} 退位。
+      silenced-look: 用 `lab cut --from {leader} --to {follower:1}` 切断链路，再等几秒钟。
+      wrong-direction: 你切断的是相反的方向 {follower:1} → {leader}，所以 {follower:1} 仍能收到心跳。
+      leads-no-more: '{leader} 已不是 leader，不会再发送心跳。这一步应保持所有节点运行，只切断一条链路。'
+      dead: 你停止了一个节点。这一步需要所有节点都在运行，只切断一条链路。
     predict:
       heartbeats:
-        ask: 心跳（AppendEntries）由谁发出？
-        options: {leader: leader, follower: follower, candidate: candidate}
-        against: 看看 AppendEntries 从哪里出发。
-        because: AppendEntries 全都从 leader 出发，follower 只回 AppendEntriesReply。
+        ask: 心跳（AppendEntries）由谁发送？
+        options:
+          leader: leader
+          follower: follower
+          candidate: candidate
+        against: 请观察 AppendEntries 是从哪个节点发出的。
+        because: AppendEntries 都由 leader 发出，follower 发送的是 AppendEntriesReply。
       votes:
-        ask: RequestVote 由谁发出？
-        options: {leader: leader, follower: follower, candidate: candidate}
-        against: 看看发出它的节点刚刚变成了什么。
-        because: 先成为 candidate，才去拉票。
+        ask: RequestVote 由谁发送？
+        options:
+          leader: leader
+          follower: follower
+          candidate: candidate
+        against: 请观察发送方此时的角色。
+        because: 节点先成为 candidate，然后才请求投票。
 
   kill-leader:
     title: 杀掉 leader
-    goal: |
-      杀掉 leader {leader}，看剩下的四个节点：谁的计时器先走完？新 leader 的 term 是多少？
-    do: [结束它的进程，和 `kill -9` 一样。]
+    goal: 杀掉 leader {leader}，观察其余四个节点：谁的计时器先超时？新 leader 的 term 是多少？
+    do:
+      - 终止它的进程，效果与 `kill -9` 相同。
     hints:
-      - 四个节点里凑得出 5 的多数吗？凑得出：3 票就够。
-      - 没有人会通知 follower「leader 死了」。它们只是不再收到心跳。
+      - 四个节点仍能选出 leader，因为三票就够了。选举需要几秒钟。
+      - 没有人通知 follower 说 leader 已故障，它们只是不再收到心跳。
     debrief: |
-      Raft 里没有「死亡通知」。follower 只知道：太久没收到心跳了。
-      每次选举都开一个新的 term，所以新 leader 的 term 一定比旧的大；
-      以后旧 leader 回来，一看 term 就知道自己过时了。
+      Raft 没有故障通知，follower 只知道自己太久没有收到消息。
+
+      每次选举都会开始新的 term，所以新 leader 的 term 一定更大。原 leader 恢复后，看到更大的 term，就知道自己已被取代。
     says:
-      too-few: |
-        活着的节点太少了。五个里要有三个才是多数，没有多数就选不出 leader：`lab start {saw:who}`
-      only-paused: |
-        你只是暂停了 {leader}：它睡着了，进程还在。`lab kill {leader}`
-      killed-a-follower: |
-        你杀的是一个 follower。leader {leader} 还活着，照常发心跳，所以没有选举。`lab kill {leader}`
+      too-few: 剩下的节点太少了。选举至少需要五个节点中的三个。
+      only-paused: 你只是暂停了 {leader}，它的进程还在。这一步要求杀掉它。
+      killed-a-follower: 你杀掉的是 follower。leader {leader} 仍在发送心跳，所以不会发生选举。
     predict:
       term:
-        ask: 新 leader 的 term 会比旧 leader 的大吗？
-        options: {'yes': 会, 'no': 不会}
-        because: candidate 的第一件事就是 term 加一。
-      notice:
-        ask: 其他节点什么时候发现 leader 死了？
+        ask: 新 leader 的 term 会比原 leader 的大吗？
         options:
-          at-once: 立刻，连接断了就知道
-          after-timeout: 自己的选举计时器走完的时候
-          told: 有节点通知大家的时候
-        against: 它们怎么分得清是 leader 死了，还是网络坏了？
-        because: 断开的连接什么也证明不了：也许只是网络坏了。
+          'yes': 会
+          'no': 不会
+        because: candidate 做的第一件事就是把 term 加一。
+      notice:
+        ask: 其他节点何时发现 leader 已故障？
+        options:
+          at-once: 连接一断开就发现
+          after-timeout: 选举计时器超时的时候
+          told: 收到其他节点通知的时候
+        against: 它们能区分 leader 故障和网络故障吗？
+        because: 连接断开不能说明 leader 已故障，也可能是网络出了问题。
 
   no-majority:
-    title: 五个倒了三个
+    title: 五个节点中三个故障
     goal: |
-      杀掉五个节点里的三个，包括 leader，再看剩下两个的 term 怎么变。
+      杀掉包括 leader 在内的三个节点，观察剩下两个节点的 term。
 
-      等它们竞选过两轮再检查。（检查会向其中一个写一次数据，看客户端得到什么回答，要多等几秒。）
-    do: [结束三个进程。]
+      **等待**其中一个节点发起两次选举，然后检查这一步。检查时会发送一次写入，看看客户端得到什么结果，这需要几秒钟。
+    do:
+      - 杀掉三个进程，然后等待。
     hints:
-      - 两个活着的节点，最多能有几票？多数是几？
-      - 多数永远按**全部**五个节点算，不按活着的算。
+      - 两个节点最多能投几票？多数需要几票？
+      - 多数是按**全部**五个节点计算的，而不是只算存活的节点。
     debrief: |
-      多数按全体五个节点算，不按还活着的算；否则网络一分为二，两边就会各选一个 leader。
-      两票永远到不了三票，所以剩下的节点只能一轮一轮地竞选下去，而客户端得到的是错误，
-      不是假的 OK。**Raft 宁可不答，也不答错。**
+      多数按全部五个节点计算。如果只算能连通的节点，网络分成两半时就会选出两个 leader。
+
+      两个节点永远凑不够三票，只能反复发起选举；客户端得到的是错误，而不是虚假的 OK。**Raft 宁可不响应，也不给出错误的结果。**
     says:
-      three-down: 三个节点倒下，没有 leader。
-      three-down-saw: 倒下的还不到三个，或者还有 leader。
-      refused: 客户端向剩下的节点写入，得到的是错误，或者没有回答。
-      refused-saw: 它得到了回答，或者还没有 candidate 可以写。
-      again-and-again: 一个 candidate 没选上，又开了一个新的 term 再来。
-      again-and-again-saw: 还没有哪个 candidate 竞选过两轮。
-      again-and-again-look: 一轮要几秒钟。
-      still-a-majority: |
-        剩下的节点还是多数，leader 是 {saw:who}。把它也杀掉：`lab kill {saw:who}`
-      one-sleeps: |
-        {saw:who} 被暂停了，真正在运行的只有一个节点。这一步要看的是两个节点会怎样：`lab resume {saw:who}`
-      one-left: |
-        只剩一个节点了。这一步要看的是两个节点会怎样：`lab start {saw:who}`
-      leader-lives: |
-        虽然什么也提交不了，但 leader 还活着，没看到更高的 term，就还是 leader。要杀的是它，先让另一个节点活过来：`lab start {saw:who}`
+      three-down: 三个节点已停止，并且没有 leader。
+      three-down-saw: 停止的节点不是三个，或者仍然有 leader。
+      refused: 向剩下的节点写入，得到错误或没有响应。
+      refused-saw: 还没有节点成为 candidate，或者写入成功了。
+      refused-look: 请等其中一个节点成为 candidate 后再检查。
+      again-and-again: candidate 没有当选，在新的 term 再次发起选举。
+      again-and-again-saw: 还没有 candidate 发起过两次选举。
+      again-and-again-look: 请继续等待，每一轮需要几秒钟。
+      still-a-majority: 剩下的节点仍然构成多数，{saw:who} 是它们的 leader。请把它也杀掉。
+      one-sleeps: '{saw:who} 已暂停，只有一个节点在运行，而这一步需要两个。'
+      one-left: 只剩下一个节点了，而这一步需要两个。
+      leader-lives: leader 仍在运行。它虽然无法提交日志，但没有见到更大的 term，所以不会退位。请先启动一个 follower，再杀掉 leader。
     predict:
       elect:
-        ask: 五个节点倒了三个，剩下的两个能选出 leader 吗？
-        options: {'yes': 能, 'no': 不能}
-        because: 需要 3 票，只有 2 票。
+        ask: 五个节点中有三个故障，剩下的两个能选出 leader 吗？
+        options:
+          'yes': 能
+          'no': 不能
+        because: 当选需要三票，而现在最多只有两票。
 
   split-vote:
-    title: 竞选的另一种结局：谁也没选上
+    title: 选票被瓜分
     goal: |
-      让一次选举谁也选不上。只要有**三个**节点在同一个 term 里竞选，就一定是这样。
+      让**三个**节点在同一个 term 参选，制造一次无人当选的选举。
 
-      旧 leader 已经死了，剩下四个 follower，时间冻结着。每个 candidate 都投自己一票。三个里的一个最多能有几票？
+      原 leader 已停止，还剩四个 follower，时间已冻结。每个 candidate 都会投自己一票，那么其中任何一个最多能得几票？
     do:
-      - 让 {follower:1} 的计时器走完。
-      - 让 {follower:2} 的也走完。
-      - 再让 {follower:3} 的走完。
-      - 让时间走起来，看 term 怎么变。
+      - 让 {follower:1} 的计时器超时。
+      - 让 {follower:2} 的计时器超时。
+      - 让 {follower:3} 的计时器超时。
+      - 恢复时间，观察 term 的变化。
     hints:
-      - 每个节点在一个 term 里只有一票，已经有三张投给自己了。
-      - 平票以后，要等一个计时器走完才会有动静，大约几秒钟。
+      - 每个节点在一个 term 内只有一票，而四票中的三票已经投出。
+      - 选票被瓜分后，要等到某个计时器超时才会有新的动作，这需要几秒钟。
     debrief: |
-      平票并不可怕：没有人当选，这个 term 就作废，计时器到点后换一个更高的 term 再来。
-      计时器每次都重新随机，所以很少连续平票（§5.2）。这就是「随机」的全部用处。
+      选票被瓜分不会造成损害：这个 term 没有 leader，下一个超时的节点会以更大的 term 重新发起选举。
+
+      节点每次都重新随机选取超时时间，所以选票很少连续被瓜分（§5.2）。这正是计时器采用随机时长的原因。
     says:
-      split: 几个节点在同一个 term 里竞选，谁也没选上；后来的 term 才有了 leader。
-      split-saw: 还没有出现过平票，再由后来的 term 选出 leader。
-      one-won: |
-        有一个 candidate 拿到三票，当选了，没有平票。按 `Esc u` 重新开始这一步；放开时间之前，先让三个节点的计时器走完。
-      still-frozen: |
-        时间还冻着。等到谁也凑不出三票了，用 `lab thaw` 放开时间。
+      split: 多个节点在同一个 term 参选但都未当选，之后的 term 选出了 leader。
+      split-saw: 还没有出现先瓜分选票、后选出 leader 的过程。
+      one-won: 有一个 candidate 得到三票当选了，选票没有被瓜分。应当先让三个节点的计时器超时，再恢复时间。
+      still-frozen: 时间仍然冻结。等到任何 candidate 都无法得到三票时，用 `lab thaw` 恢复时间。
     predict:
       next:
-        ask: 平票之后会怎样？
+        ask: 选票被瓜分后会怎样？
         options:
-          same-term: 在同一个 term 里重新投票
-          higher-term: 计时器到点后，用更高的 term 再选一次
-          never: 就这么僵住
-        against: 票在一个 term 里收不回来，而计时器还在走。
-        because: 票在一个 term 里投出去就收不回来，所以只能换一个新的 term。
+          same-term: 在同一个 term 重新投票
+          higher-term: 计时器超时后，在更大的 term 重新选举
+          never: 集群从此卡住
+        against: 同一个 term 内不能改票，而计时器仍在运行。
+        because: 同一个 term 内不能改票，所以必须开始新的 term。
 
   another-wins:
-    title: 竞选的第三种结局：别人选上了
+    title: 落选的 candidate
     goal: |
-      让**两个**节点在同一个 term 里竞选，另外两个节点的票都投给其中一个。
+      让**两个**节点在同一个 term 参选，并让其中一个得到另外两个节点的选票。
 
-      旧 leader 已经死了，时间冻结着。盯住没选上的那个：赢家会给它发什么，它会变成什么？
+      原 leader 已停止，时间已冻结。请观察落选的节点：当选者向它发送了什么？它变成了什么角色？
     do:
-      - 让 {follower:1} 的计时器走完。
-      - 让 {follower:2} 的也走完，在同一个 term 里。
-      - 把最早的一条消息送到；一条一条地送，直到有一个拿到那两票。
-      - 让时间走起来。
+      - 让 {follower:1} 的计时器超时。
+      - 让 {follower:2} 的计时器也在这个 term 超时。
+      - 投递最早的一条消息。重复执行，直到一个 candidate 得到两票。
+      - 恢复时间。
     hints:
-      - 谁的请求先到，票就投给谁。
-      - 心跳里写着 term。term 不比自己小，就说明这个 term 已经有 leader 了。
+      - 谁的请求先到，节点就把票投给谁。
+      - 心跳中带有 term。只要它不小于 candidate 自己的 term，就说明选举已经结束。
     debrief: |
-      竞选的三种结局你都见过了：选上、平票、别人选上。
-      candidate 收到 AppendEntries，只要对方的 term **不小于**自己的，就承认对方，退回 follower；
-      比自己小就拒绝，继续竞选（§5.2）。
+      至此你已看到 candidate 的全部三种结局：自己当选、无人当选、其他节点当选。
+
+      candidate 收到 AppendEntries 时，如果其中的 term **不小于**自己的 term，就承认发送方是 leader，并退回 follower；否则拒绝这条消息，继续参选（§5.2）。
     says:
-      returned: 一个 candidate 收到自己这个 term 的 leader 的消息，退回 follower。
-      returned-saw: 还没有哪个 candidate 因为别人当选而退回。
-      by-hand: 放开时间之前，有一个 candidate 已经拿到另外两个节点的票。
-      by-hand-saw: 放开时间的时候，还没有 candidate 拿到另外两个节点的票。
-      no-rival: |
-        赢家在它的 term 里没有对手，或者还没拿到票时间就走起来了。按 `Esc u` 重新开始这一步；先让两个节点的计时器走完，再把其中一个的请求送到别的节点，然后才放开时间。
-      one-each: |
-        两票分给了两家，谁也选不上了。按 `Esc u` 重新开始这一步；先把其中一个的请求送到另外两个节点，再送它对手的。
-      still-frozen: 时间还冻着。有一个 candidate 拿到那两票以后，用 `lab thaw` 放开时间。
+      returned: candidate 收到同一 term 的 leader 发来的消息，退回 follower。
+      returned-saw: 还没有 candidate 因其他节点当选而退回 follower。
+      by-hand: 时间冻结期间，一个 candidate 得到另外两个节点的选票。
+      by-hand-saw: 时间冻结期间，还没有 candidate 得到另外两票。
+      no-rival: 当选者在该 term 没有对手，或者它得到选票之前时间就恢复了。应当保持时间冻结，让两个计时器超时，再投递其中一个 candidate 的请求。
+      one-each: 两个 candidate 各得一票，谁也无法当选。应当先投递同一个 candidate 的两条请求，再投递对手的。
+      still-frozen: 时间仍然冻结。等一个 candidate 得到两票后，用 `lab thaw` 恢复时间。
     predict:
       role:
-        ask: candidate 收到同一个 term 的 leader 发来的 AppendEntries，会变成什么？
-        options: {candidate: 继续当 candidate, follower: 退回 follower, leader: 成为 leader}
-        against: 一个 term 里能有几个 leader？
-        because: 一个 term 只有一个 leader。既然已经有了，自己就不可能再选上。
+        ask: candidate 收到同一 term 的 leader 发来的 AppendEntries 后，会是什么角色？
+        options:
+          candidate: 仍是 candidate
+          follower: follower
+          leader: leader
+        against: 一个 term 最多能有几个 leader？
+        because: 一个 term 最多只有一个 leader，所以这个 candidate 不可能再当选。
 
   write:
-    title: 一次写入要过几关
+    title: 一次写入的各个阶段
     goal: |
-      在时间冻结时向 leader {leader} 写入，然后亲手把消息一条一条地送到。
+      在时间冻结时向 leader {leader} 写入，然后逐条投递消息。观察哪一条响应使条目被提交，以及客户端何时收到 OK。
 
-      看哪一个回复让这一条得以提交，客户端又是什么时候得到 OK 的。提交以后，节点才把这一条真正执行到自己的数据上，
-      这叫**应用**；论文把这份数据叫作**状态机**。
+      日志条目**提交**（commit）之后就不会再丢失。节点在自己的数据上执行这个条目，称为**应用**（apply）；论文把这份数据称为*状态机*。
     do:
-      - 在后台写入（`&`）：回答要过一会儿才来。
-      - 把最早的一条消息送到；一条一条地送，直到这一条提交。
+      - 在后台（`&`）写入，因为响应要稍后才会到达。
+      - 投递最早的一条消息。重复执行，直到条目被提交。
     hints:
-      - leader 自己算一份。五个节点，还差几份？
-      - 每个 follower 要走两条消息：leader 给它的一条，它回给 leader 的一条。
+      - leader 自己的日志算一份，还要几份才构成五个节点的多数？
+      - 每个 follower 需要投递两条消息：leader 的请求和它的响应。
     debrief: |
-      顺序是：写进 leader 的日志 → 复制到**多数** → 提交（commitIndex 前进）→
-      应用到状态机（lastApplied）→ 回答客户端。
+      一次写入依次经过：追加到 leader 的日志、复制到**多数**节点、提交（commitIndex）、应用到状态机（lastApplied），最后才响应客户端。
 
-      哪个 follower 缺这一条也没关系：leader 会一直发到它有为止。
-      follower 要到下一个 AppendEntries 才知道「已经提交」。
+      个别 follower 暂时没有这个条目也没关系，leader 会一直重发。follower 从下一条 AppendEntries 得知条目已经提交。
     says:
-      in-order: 时间冻结着，leader 把一个条目写进日志、提交、应用，依次发生。
-      in-order-saw: 还没有哪个条目是在时间冻结时提交的。
-      in-order-look: "`lab log {leader}` 列出 leader 的日志。"
-      by-itself: |
-        时间在走，消息自己就送到了，看不清是哪一条让它提交的。按 `Esc u` 重新开始这一步，让时间一直冻结着。
-      shell-waits: &shell-waits |
-        你的 shell 在等 OK，而时间冻结着，OK 来不了。按 Ctrl-C 就能继续；这一条仍在日志里。
-      on-its-way: &on-its-way |
-        {saw:who} 不是 leader，它把你的写入转给 {leader}。这也是一条消息，和别的一样等着你送（shell 还在等 OK 的话，先按 Ctrl-C）：`lab deliver`
+      in-order: 时间冻结期间，leader 依次追加、提交并应用了一个条目。
+      in-order-saw: 时间冻结期间还没有条目被提交。
+      in-order-look: '`lab log {leader}` 显示 leader 的日志。'
+      by-itself: 时间已恢复，消息到达得太快，看不出是哪一条使条目被提交。这一步应保持时间冻结。
+      shell-waits: shell 正在等待 OK，而时间冻结时 OK 不会到达。按 Ctrl-C 即可继续，条目仍会留在日志中。
+      on-its-way: '{saw:who} 不是 leader，它把写入转发给了 {leader}，这条消息同样需要投递。如果 shell 正在等待，请先按 Ctrl-C。'
     predict:
       copies:
-        ask: leader 提交这一条的那一刻，它能确定几份日志已写下这一条？（算上它自己）
-        options: {'1': 1 份, '2': 2 份, '3': 3 份, '5': 5 份}
-        against: 多数节点一写下这一条，它就提交。
-        because: 第三份的确认一到，就是多数，leader 立刻提交；不会等剩下的两份。
+        ask: leader 提交条目时，它已确认有几份日志包含该条目（包括自己的）？
+        against: 只要多数节点有了这个条目，leader 就会提交。
+        because: 有了第三份就构成多数，leader 立即提交，不再等待另外两个节点。
       order:
-        ask: 下面哪种顺序是对的？
+        ask: 哪个顺序是正确的？
         options:
-          apply-first: 应用 → 提交 → 回答
-          commit-first: 提交 → 应用 → 回答
-          answer-first: 回答 → 提交 → 应用
-        against: 没有提交的条目还可能被覆盖。
-        because: 没有提交的条目可能被别的 leader 覆盖，所以既不能应用，也不能回答。
+          apply-first: 应用 → 提交 → 响应
+          commit-first: 提交 → 应用 → 响应
+          answer-first: 响应 → 提交 → 应用
+        against: 尚未提交的条目仍有可能被覆盖。
+        because: 未提交的条目可能被覆盖，所以既不能应用，也不能向客户端确认。
 
   lost-letter:
-    title: 丢了一条消息
+    title: 消息丢失
     goal: |
-      写一条，把送给 {follower:1} 的那条消息弄丢，再让时间走起来。
+      写入一个值，丢弃把该条目发给 {follower:1} 的消息，然后恢复时间。
 
-      客户端什么时候得到 OK？{follower:1} 又是怎么得到这一条的？
+      客户端何时收到 OK？{follower:1} 最终又是怎样得到这个条目的？
     do:
-      - 在后台写入；时间冻结着。
-      - 弄丢给 {follower:1} 的那条消息。
-      - 让时间走起来。
+      - 时间已冻结，所以在后台写入。
+      - 丢弃发给 {follower:1} 的消息。
+      - 恢复时间。
     hints:
-      - 客户端的回答要等多数。缺了 {follower:1} 行不行？
-      - leader 记得每个 follower 的日志到了哪里。
+      - 响应客户端之前要等到多数节点确认，其中必须包括 {follower:1} 吗？
+      - leader 记录着每个 follower 的日志复制到了哪里。
     debrief: |
-      客户端的回答只等**多数**，不等最慢的那个。对掉队的 follower，leader 会一遍一遍地重发它缺的条目，
-      没有次数限制，**哪怕早就回答了客户端**，直到它也写下为止。同一个 AppendEntries 收两遍也没事。
+      leader 只等**多数**节点确认就响应客户端，不等最慢的节点。**即使已经响应了客户端**，leader 仍会向落后的 follower 反复重发缺少的条目。重复收到同一条 AppendEntries 没有任何副作用。
 
-      客户端等不到回答，也可能再问一遍，那是另一回事：`SET` 两遍和一遍一样，`INCR` 两遍却可能加两次，
-      因为第一遍也许已经执行了。
+      客户端重试则不同，因为第一次请求可能已经执行：重复 `SET` 不改变结果，重复 `INCR` 却可能多加一次。
     says:
-      retried: 一个条目在去 follower 的路上丢了；少了这一份照样提交，后来又重发给它。
-      retried-saw: 还没有看到丢掉的条目先提交、再重发。
-      retried-look: "`lab log {follower:1}` 列出它有什么。"
-      nothing-lost: 时间在走，消息来不及弄丢就送到了。先冻结时间，再写入：`lab freeze`
-      shell-waits: *shell-waits
-      on-its-way: *on-its-way
-      still-frozen: 时间还冻着。那条消息丢掉以后，用 `lab thaw` 放开时间。
+      retried: 发给某个 follower 的条目丢失，该条目照常提交，随后被重发。
+      retried-saw: 还没有丢失的条目被提交并重发。
+      retried-look: '`lab log {follower:1}` 显示该 follower 的日志。'
+      nothing-lost: 时间没有冻结，消息来不及丢弃就已到达。请先冻结时间，再写入。
+      shell-waits: shell 正在等待 OK，而时间冻结时 OK 不会到达。按 Ctrl-C 即可继续，条目仍会留在日志中。
+      on-its-way: '{saw:who} 不是 leader，它把写入转发给了 {leader}，这条消息同样需要投递。如果 shell 正在等待，请先按 Ctrl-C。'
+      still-frozen: 时间仍然冻结。丢弃消息后，用 `lab thaw` 恢复时间。
     predict:
       waits:
-        ask: 有一个 follower 缺这一条，客户端的 OK 要等谁？
-        options: {all: 等全部五个节点, majority: 等多数写下, slowest: 等最慢的那个}
-        against: 那样的话，一个慢节点就能拖住所有节点。
-        because: 多数写下就提交、就回答。这正是一个慢节点拖不垮整个集群的原因。
+        ask: 有一个 follower 没收到条目。客户端收到 OK 之前，哪些节点必须有这个条目？
+        options:
+          all: 全部五个节点
+          majority: 多数节点
+          slowest: 最慢的节点
+        against: 如果是这样，一个慢节点就会拖住整个集群。
+        because: 多数节点有了条目，就可以提交并响应，所以个别慢节点不会拖慢集群。
 
   catch-up:
-    title: 崩溃的 follower 回来了
+    title: 崩溃的 follower 重新加入
     goal: |
-      杀掉 follower {follower:1}，趁它停机时写入一条，再把它启动起来。
+      杀掉 follower {follower:1}，在它停机期间写入，然后重新启动它。
 
-      看它的日志：缺的条目怎么补上？
+      观察它的日志：它是怎样补上错过的条目的？
     do:
-      - 结束它的进程。
-      - 趁它停机时写入一条。
-      - 重新启动它，磁盘还是原来的。
+      - 杀掉它的进程。
+      - 在它停机期间写入。
+      - 用原来的磁盘重新启动它。
     hints:
-      - 四个节点还凑得出多数，所以写入照样成功。
-      - 顺序很重要：先杀，再写，最后启动。
+      - 四个节点仍然构成多数，写入可以继续。
+      - 顺序很重要：先杀掉，再写入，最后启动。
     debrief: |
-      重启会丢掉角色、commitIndex 和已应用的状态；term、选票和日志写在磁盘上，还在。所以节点醒来时是 follower。
-      leader 的 AppendEntries 带着前一条的位置（prevLogIndex）；对不上，follower 就拒绝，leader 往回退一点再试，
-      直到对上为止，然后把缺的一口气补齐（§5.3）。没有人需要手工修复。
+      节点把 term、投票和日志保存在磁盘上，角色和提交位置则会在崩溃时丢失，所以它重启后总是 follower。
 
-      选举和日志复制，你都亲手做过一遍了。下一个实验：网络分区与安全性。
+      每条 AppendEntries 都带有前一个条目的位置（prevLogIndex）。如果 follower 的日志在该位置不匹配，它就拒绝，leader 随即从更早的条目重试；匹配之后，leader 再补发全部缺少的条目（§5.3）。整个过程不需要人工修复。
+
+      下一个实验讨论网络分区与安全性。
     says:
-      caught-up: 一个节点倒下，期间有新的写入，它启动以后补上了这一条。
-      caught-up-saw: 还没有节点错过写入、启动以后又补上。
-      caught-up-look: "`lab log {follower:1}` 列出它有什么。顺序是先杀，再写，再启动。"
-      written-before: |
-        你写入的时候，所有节点都活着，谁也没有什么要补。顺序是先杀，再写，再启动。
-      too-few: |
-        剩下的节点太少，什么也提交不了：五个里要有三个才是多数。`lab start {saw:who}`
-      killed-the-leader: |
-        你杀的是 leader，其他节点要先选出新的 leader。然后向活着的节点写入：`lab client {follower:1} SET {key} {other}`
-      still-down: "{saw:who} 还没有启动，缺了刚才写入的条目：`lab start {saw:who}`"
-      only-paused: |
-        暂停只是让 {follower:1} 睡着，进程和内存都还在，这不是崩溃。`lab kill {follower:1}`
+      caught-up: 一个节点停机期间错过了写入，重启后补上了该条目。
+      caught-up-saw: 还没有节点错过写入后又追上。
+      caught-up-look: '`lab log {follower:1}` 显示它的日志。顺序是：杀掉、写入、启动。'
+      written-before: 写入时所有节点都在运行，没有节点错过条目。请先杀掉一个 follower，再写入，最后启动它。
+      too-few: 剩下的节点太少，无法提交。多数至少需要五个节点中的三个。
+      killed-the-leader: 你杀掉的是 leader，其他节点要先选出新的 leader。之后请向仍在运行的节点写入。
+      still-down: '{saw:who} 仍未启动，无法追上日志。'
+      only-paused: 你只是暂停了 {follower:1}。它的进程和内存都还在，这不算崩溃。
     predict:
       answered:
-        ask: 有一个 follower 停机时，写入能提交吗？
-        options: {'yes': 能, 'no': 不能}
-        because: 五个节点里三个就是多数，而活着的还不少于三个。
+        ask: 一个 follower 停机时，写入还能提交吗？
+        options:
+          'yes': 能
+          'no': 不能
+        because: 多数只需要五个节点中的三个，而现在有四个在运行。
       role:
-        ask: 节点重启以后，以什么角色开始？
-        options: {leader: leader, follower: follower, candidate: candidate}
-        against: 角色不写在磁盘上，而且这期间可能发生了很多事。
-        because: 所有节点醒来都是 follower。角色不写在磁盘上，写在磁盘上的是 term、选票和日志。
+        ask: 节点刚重启时是什么角色？
+        against: 角色不保存在磁盘上，而且停机期间集群可能已经发生变化。
+        because: 节点启动时总是 follower。磁盘上只保存 term、投票和日志，不保存角色。

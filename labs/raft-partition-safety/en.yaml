@@ -1,210 +1,264 @@
 title: 'Raft: partition and safety'
-asks: Simulate a scenario of the Raft protocol at work, and tell how it is handled
-explain: |
-  Tell it in your own words: what happened on either side while the network was cut in two? Which entry was thrown away after it healed, and why does that harm nobody?
+asks: Simulate a scenario of the Raft protocol and describe how it is handled
+explain: >-
+  Describe your own run. What happened on each side while the network was partitioned? Which entry
+  was discarded after the network was repaired, and why is that safe?
 about: |
-  When the network breaks in two, why does Raft not go wrong? You will part two nodes from three, see the minority's write
-  hang and then be overwritten, see a candidate with a stale log refused, and meet the most twisted rule of the paper:
-  an entry of an old term is not committed by counting copies.
+  A network partition splits a cluster into groups that cannot reach each other. This lab shows why
+  Raft stays correct. You will separate two nodes from the other three, see the minority's write
+  stall and then be overwritten, and see a candidate with an outdated log lose an election. The last
+  step covers the subtlest rule of the paper: an entry from an earlier term is not committed by
+  counting its copies.
+
+  As in the previous lab, a node's **log** is its ordered list of writes, and a **term** is the
+  number of an election.
 
 steps:
   partition:
-    title: In two halves
+    title: Split the network
     goal: |
-      Cut the network in two, with the leader {leader} on the **smaller** side: alone, or with one follower.
+      Split the network in two, with the leader, {leader}, on the **smaller** side: alone or with
+      one follower.
 
-      A cut is **silence**: nobody is told that a connection broke. Watch what happens on the larger side, and whether {leader}
-      learns of it.
-    do: [Cut every link between the two sides.]
+      A cut link drops messages silently, so no node is notified. Watch what the larger side does,
+      and whether {leader} finds out.
+    do:
+      - Cut every link between the two sides.
     hints:
-      - The larger side hears no heartbeats any more. How many votes has it?
-      - No message of the larger side reaches {leader}; nothing tells it that it is out of date.
+      - The larger side no longer receives heartbeats. How many votes does it have?
+      - No message from the larger side reaches {leader}, so it cannot learn of a newer term.
     debrief: |
-      Two leaders! But in **different terms**. What Raft promises is one leader *a term* (election safety), not that only
-      one node believes itself to be it. The old leader has no majority any more and can commit nothing, so there is no danger.
+      There are two leaders, but in **different terms**. Raft guarantees at most one leader *per
+      term* (Election Safety). The old leader is harmless, because it cannot commit anything without
+      a majority.
 
-      *On a real machine* a firewall cuts as silently: `iptables -A INPUT -s ADDRESS -j DROP`. Who leads, and in which term, is told in etcd,
-      which is built on Raft, by `etcdctl endpoint status --cluster -w table`.
+      *On a real machine*, a firewall rule drops packets just as silently:
+      `iptables -A INPUT -s ADDRESS -j DROP`. In etcd, which uses Raft,
+      `etcdctl endpoint status --cluster -w table` shows the leader and the term.
     says:
-      two: Two nodes take themselves for the leader, each in a term of its own.
-      heard-of-it: |
-        {leader} leads no more: it was started anew, or heard of the new leader over a link that was open. `Esc u` begins the
-        step anew; then cut all links with one command.
-      other-sides: |
-        {leader} still reaches two other nodes or more. So it keeps its majority, or hears of the new leader from a node that reaches
-        both sides. `Esc u` begins the step anew; leave one follower with {leader} at most.
-      too-small: |
-        No three nodes are together any more, so nobody can be elected. Let three of them talk:
-        `lab heal {follower:2} {follower:3},{follower:4}; lab heal {follower:3} {follower:4}`
-      one-way: |
-        You cut one direction only. Name two groups: `lab cut {leader},{follower:1} {follower:2},{follower:3},{follower:4}`
+      two: Two nodes consider themselves the leader, in different terms.
+      heard-of-it: >-
+        {leader} is no longer a leader: it restarted, or it heard of the new leader over an open
+        link. Cut all the links with a single command.
+      other-sides: >-
+        {leader} can still reach at least two other nodes, so it either keeps its majority or hears
+        of the new leader. Leave at most one follower on its side.
+      too-small: >-
+        No three nodes can reach each other, so no leader can be elected. Reconnect three followers.
+      one-way: You cut only one direction. Name two groups to cut both directions.
     predict:
       old:
-        ask: "{leader} leads. We cut it off from most of the others: does it still take itself for the leader?"
-        options: {'yes': 'yes', 'no': 'no'}
-        because: No higher term reaches it, so it does not step down.
+        ask: >-
+          If {leader} is cut off from most of the other nodes, does it still consider itself the
+          leader?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: It sees no higher term, so it does not step down.
       side:
         ask: Which side can elect a new leader?
-        options: {smaller: the one with fewer nodes, larger: the one with more nodes, both: both sides, none: neither}
-        against: An election takes three votes. Count the nodes of each side.
-        because: It takes three votes, and only the larger side has them.
+        options:
+          smaller: the side with fewer nodes
+          larger: the side with more nodes
+          both: both sides
+          none: neither side
+        against: An election needs three votes. Count the nodes on each side.
+        because: An election needs three votes, and only the larger side has them.
 
   two-writes:
-    title: A write on either side
+    title: A write on each side
     goal: |
-      Write to both leaders: to the old one, {leader:2}, and to the new one, {leader}.
+      Write to both leaders: the old one, {leader:2}, and the new one, {leader}.
 
-      {leader:2} is in the minority, {leader} has the majority. Compare the logs: which write is in whose log, and which is
-      committed?
+      {leader:2} is in the minority, and {leader} is in the majority. Compare the logs. Which nodes
+      have each write, and which write is committed?
     do:
-      - To the old leader; give up after 3 seconds without an answer.
-      - To the new leader.
+      - Write to the old leader, and give up after 3 seconds.
+      - Write to the new leader.
     hints:
-      - The old leader too puts the entry into its log and sends it to the followers that it can reach.
-      - How many nodes are there in the minority?
+      - >-
+        The old leader also appends the entry to its log, and sends it to the followers that it can
+        reach.
+      - How many nodes are in the minority?
     debrief: |
-      The minority's entry hangs: it is in two logs, **not committed**, and its client got no OK. The majority's is committed.
-      At the same index there are two different entries now (the lost write, and the no-op of the new leader); their terms tell them apart. And a time-out is neither success nor
-      failure: the client does not know.
+      The minority's entry is in two logs but is **not committed**, and its client got no OK. The
+      majority's entry is committed.
+
+      The same log index now holds two different entries: the stalled write, and the new leader's
+      empty entry (no-op). Their terms distinguish them. Note that a timeout is neither success nor
+      failure: the client does not know the outcome.
     says:
-      no-ok: The write to {leader:2} is committed nowhere, and its client has no OK.
-      hangs: A write to {leader:2} is in two logs, and not in that of {leader}.
-      hangs-saw: No write is only there yet.
+      no-ok: The write to {leader:2} is not committed, and its client got no OK.
+      hangs: A write to {leader:2} is in two logs, but not in the log of {leader}.
+      hangs-saw: There is no such write yet.
       commits: A write to {leader} is committed.
-      commits-saw: '{leader} has committed no write yet.'
-      healed-already: |
-        There are no two leaders to compare any more: the network is whole again, or one of them is down. `Esc u` begins the step anew.
+      commits-saw: '{leader} has not committed a write yet.'
+      healed-already: >-
+        There are no longer two leaders to compare: the network was repaired, or one of them is
+        down.
     predict:
       answered:
-        ask: Will a client that writes to the old leader get OK?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: OK waits for a majority, and it reaches none.
+        ask: Will a client that writes to the old leader get an OK?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: An OK requires a majority, which the old leader cannot reach.
       copies:
-        ask: In how many logs will the write to {leader:2} be?
-        options: {'0': '0', '1': '1', '2': '2', '3': '3'}
-        against: Count the old leader and whom it still reaches.
-        because: In the old leader's own and in that of the follower on its side.
+        ask: How many logs will contain the write to {leader:2}?
+        against: Count the old leader and the nodes that it can still reach.
+        because: It is in the old leader's own log, and in that of the follower on its side.
 
   heal:
-    title: After the healing
+    title: Repair the network
     goal: |
-      Mend the network, and watch the log of the old leader {leader:2}.
+      Repair the network, and watch the log of the old leader, {leader:2}.
 
-      There is a write on either side: one hangs at {leader:2}, the other is committed at {leader}.
-    do: [Mend every link.]
+      Each side has one write. The write to {leader:2} is not committed, and the write to {leader}
+      is.
+    do:
+      - Repair every link.
     hints:
-      - When the two leaders can talk again, whose term is higher?
-      - Whether an entry is committed decides whether it may be overwritten.
+      - When the two leaders can reach each other again, whose term is higher?
+      - Only an entry that is not committed may be overwritten.
     debrief: |
-      The old leader sees a higher term and steps down. At the same index the new leader's entry is of another term, so the
-      old one **deletes its conflicting tail** and takes the new leader's entries (§5.3).
+      The old leader sees a higher term and steps down. Its last entry conflicts with the new
+      leader's entry at the same index, so it **deletes the conflicting entries** and copies the new
+      leader's (§5.3).
 
-      What it deletes was never committed, and nobody was ever told OK for it, so no promise was broken. A committed entry is
-      never deleted: leader completeness.
+      The deleted entry was never committed and no client got an OK for it, so no guarantee is
+      broken. A committed entry is never deleted (Leader Completeness).
     says:
       stepped-down: '{leader:2} sees a higher term and steps down.'
       stepped-down-saw: '{leader:2} has not stepped down yet.'
-      overwritten: "{leader:2} deletes its conflicting tail and takes the new leader's entries."
+      overwritten: '{leader:2} deletes its conflicting entries and copies the new leader''s.'
       overwritten-saw: '{leader:2} has not deleted anything from its log yet.'
       overwritten-look: '`lab log {leader:2}` shows its log.'
-      killed-it: 'You killed {leader:2}. It must be alive to step down: `lab start {leader:2}`'
-      one-way: 'Only one direction is mended, and they still cannot talk. This mends all: `lab heal`'
+      killed-it: You killed {leader:2}. It has to be running to step down.
+      one-way: Only one direction is repaired, so the two leaders still cannot communicate.
     predict:
       stays:
-        ask: After the healing, is the write that hangs still in the old leader's log?
-        options: {'yes': 'yes', 'no': 'no, it is gone'}
+        ask: After the network is repaired, is the uncommitted write still in the old leader's log?
+        options:
+          'yes': 'yes'
+          'no': 'no'
         because: It was not committed and conflicts with the new leader's log, so it is overwritten.
       why:
-        ask: The two leaders hear each other again. Who gives way?
-        options: {older: who has the older entry, term: who has the lower term, vote: 'both, for all vote again'}
+        ask: The two leaders can reach each other again. Which one steps down?
+        options:
+          older: the one with the older entry
+          term: the one with the lower term
+          vote: both, and there is a new election
         against: They compare a number that every message carries.
-        because: Every message carries a term. Whoever sees a higher one becomes a follower at once, whatever it was.
+        because: >-
+          Every message carries a term. A node that sees a higher term immediately becomes a
+          follower, whatever its role.
 
   stale-log:
-    title: A candidate with a stale log
+    title: A candidate with an outdated log
     goal: |
-      **Hold** all messages of one follower, so that it misses a write; then let them pass, and see whether the others vote for it.
+      **Hold** all the messages of one follower, so that it misses a write. Then release them, and
+      see whether the other nodes vote for it.
 
-      While its messages are held it hears no leader, and so its timer runs out.
+      While it is isolated, it receives no heartbeats, so its election timer expires. Cutting its
+      links works too.
     do:
-      - Hold all messages of {follower:1} on their way, in both directions.
-      - Write what it misses.
-      - 'When it is a candidate: let everything pass.'
+      - Hold all messages to and from {follower:1}.
+      - Write a value that it will miss.
+      - Once it is a candidate, release the messages.
     hints:
-      - A RequestVote tells how long the candidate's log is, and the term of its last entry.
-      - The candidate has a higher term than all others. That alone is not enough.
+      - A RequestVote contains the length of the candidate's log and the term of its last entry.
+      - The candidate has the highest term, but that alone is not enough.
     debrief: |
-      A voter compares logs: first the **term of the last entry**, higher is newer; if equal, the **length** (§5.4.1). It refuses
-      whoever's log is older than its own.
+      A voter compares the two logs: first by the **term of the last entry**, and then by **length**
+      (§5.4.1). It rejects a candidate whose log is less up to date than its own.
 
-      A committed entry is on a majority, and to be elected takes a majority; the two share a node. So nobody becomes leader
-      who lacks a committed entry. But see: though the candidate did not win, its high term made the old leader step down.
+      A committed entry is on a majority, and winning an election takes a majority. The two overlap,
+      so a node that lacks a committed entry cannot become the leader. Note that the candidate's
+      high term still made the old leader step down.
     says:
-      refused: A candidate asks for a vote and is refused, for its log lacks what was committed.
-      refused-saw: Nobody has refused a candidate for its old log yet.
-      held-the-leader: |
-        You hold the messages of the leader, {leader}, so nobody hears it. Hold those of one follower:
-        `lab heal; lab hold {follower:1} {leader},{follower:2},{follower:3},{follower:4}`
-      too-early: |
-        {saw:who} got what it had missed before its timer ran out, so it asked for no vote. Hold its messages and write once more, and
-        wait until it is a candidate before you let them pass.
-      not-behind: |
-        A candidate got a vote, so its log was not behind. `Esc u` begins the step anew; hold the messages of one follower, write while
-        they are held, and let them pass when it is a candidate.
+      refused: A candidate is refused a vote because its log lacks a committed entry.
+      refused-saw: No node has rejected a candidate for an outdated log yet.
+      held-the-leader: >-
+        You are holding the messages of the leader, {leader}, so no node can hear it. Hold those of
+        one follower instead.
+      too-early: >-
+        {saw:who} caught up before its timer expired, so it never asked for votes. Hold its
+        messages, write again, and wait until it is a candidate before you release them.
+      not-behind: >-
+        A candidate got a vote, so its log was up to date. Write while the follower's messages are
+        held, and release them once it is a candidate.
     predict:
       vote:
-        ask: The node that could not be heard asks for votes, in a higher term. Will another vote for it?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: Its log lacks an entry that is committed.
+        ask: The isolated node asks for votes in a higher term. Will any other node vote for it?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: Its log lacks a committed entry.
       compared:
-        ask: Which is compared first to see whose log is newer?
-        options: {length: the length of the log, last-term: the term of the last entry, commit: commitIndex}
-        against: A RequestVote does not carry that, or it is compared later.
-        because: First the term of the last entry; only where it is the same, as it was here, the length. A long log may be full of what an old leader never committed.
+        ask: What does a voter compare first, to decide whose log is more up to date?
+        options:
+          length: the length of the log
+          last-term: the term of the last entry
+          commit: commitIndex
+        against: That value is either not in a RequestVote, or is compared later.
+        because: >-
+          The term of the last entry comes first. The length decides only if the terms are equal, as
+          they were here. A long log may consist of entries that an old leader never committed.
 
   old-term:
-    title: An entry of an old term
+    title: An entry from an earlier term
     goal: |
-      Make a node the new leader by hand, and look whether the old leader's last entry is committed.
+      Elect a new leader by hand, and check whether the old leader's last entry is committed
+      (§5.4.2, Figure 8).
 
-      This is the most twisted rule (§5.4.2, Figure 8). The old leader sent `SET {key} {lost}` to all, and died before it heard a
-      single answer. Four live nodes **have** the entry, and none knows it committed. Time is frozen.
+      The old leader sent `SET {key} {lost}` to every node, and crashed before it received a reply.
+      All four running nodes **have** the entry, but it is not committed. Time is frozen.
     do:
-      - Let the timer of {follower:1} run out.
-      - Bring the oldest message to its receiver; again and again, until there is a leader.
-      - 'Look at COMMIT and LAST: every node that runs has the entry. Is it committed?'
-      - Let time run, and see when COMMIT moves.
+      - Make the timer of {follower:1} expire.
+      - Deliver the oldest message. Repeat until there is a leader.
+      - Compare COMMIT and LAST. Every running node has the entry, but is it committed?
+      - Let time run, and watch when COMMIT advances.
     hints:
-      - A new leader's first act is an empty entry in its own term.
-      - Counting copies is not enough for an entry of an older term.
+      - A new leader starts by appending an empty entry of its own term.
+      - Counting copies is not enough for an entry from an earlier term.
     debrief: |
-      A leader counts copies only of entries of **its own term**; once one of those is committed, the older ones before it are too.
+      A leader counts copies only for entries of **its own term**. Once such an entry is committed,
+      all earlier entries are committed too.
 
-      Why? Figure 8: an entry of an old term may be on a majority and still be overwritten, by a leader whose last entry has a
-      higher term. To call it committed by counting would be a promise that may be broken. Once the new leader's own entry is on
-      a majority, no such rival can be elected.
+      Figure 8 of the paper shows why. An old entry can be on a majority and still be overwritten by
+      a leader whose last entry has a higher term. Once the new leader's own entry is on a majority,
+      no such rival can be elected.
 
-      Election, replication, partition, overwriting, the rule for voting and the rule for committing: together the two Raft labs
-      show the heart of the protocol, and your own logs prove each rule. Snapshots and changes of membership come on top.
+      You have now tested the core of Raft: elections, replication, and the rules for voting and
+      committing. The paper also covers snapshots and membership changes.
     says:
-      by-hand: You made a node the leader while time was frozen.
-      by-hand-saw: You have not done that yet.
-      by-hand-look: '`lab step {follower:1} timer` makes it a candidate; then it needs two votes.'
-      by-itself: |
-        Once time runs, the nodes elect a leader by themselves, too fast to see the moment between. `Esc u` begins the step anew; then make
-        a node the leader by hand first.
-      with-its-own: A new leader commits an entry of its own term, and the old one with it.
+      by-hand: A node was elected while time was frozen.
+      by-hand-saw: No node has been elected while time was frozen.
+      by-hand-look: '`lab step {follower:1} timer` makes it a candidate. It then needs two votes.'
+      by-itself: >-
+        With time running, the nodes elect a leader and commit too quickly to observe. Elect the
+        leader by hand first.
+      with-its-own: The new leader commits an entry of its own term, and the old entry with it.
       with-its-own-saw: No new leader has committed an entry of its own term yet.
-      with-its-own-look: '`lab status` shows COMMIT.'
-      look-then-thaw: 'Stop and look: there is a leader, every node that runs has the entry, and COMMIT has not moved. Then `lab thaw`'
-      still-frozen: Time is still frozen. When there is a leader, `lab thaw` lets the rest happen.
+      with-its-own-look: '`lab status` shows the COMMIT column.'
+      look-then-thaw: >-
+        Look at the state now: there is a leader, every running node has the entry, and COMMIT has
+        not advanced. Then let time run.
+      still-frozen: Time is still frozen. Once there is a leader, let it run with `lab thaw`.
     predict:
       committed:
-        ask: In the moment in which the new leader is elected, the old entry is in four logs. Is it committed then?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: Its term is not the new leader's, so counting copies does not commit it.
+        ask: >-
+          When the new leader is elected, the old entry is in four logs. Is it committed at that
+          moment?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: It is not from the new leader's term, so counting its copies does not commit it.
       waits-for:
-        ask: What must reach a majority before the new leader commits it?
-        options: {old-entry: the old entry itself, own-entry: an entry of its own term, all: the old entry on all five}
-        against: Copies of an entry of an older term are not counted.
-        because: When an entry of its own term is committed, so is everything before it.
+        ask: What must happen before the new leader commits the old entry?
+        options:
+          old-entry: the old entry reaches a majority
+          own-entry: an entry of its own term reaches a majority
+          all: the old entry reaches all five nodes
+        against: Copies of an entry from an earlier term are not counted.
+        because: When an entry of its own term is committed, so is every entry before it.

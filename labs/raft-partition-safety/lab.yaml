@@ -9,13 +9,15 @@ vars:
   lost: {from: 100, to: 499}
   other: {from: 500, to: 999}
 
+# After the first step, setups use `settle` instead of `calm`. The lab is then the history of one
+# cluster, and no term has two leaders even if a step is restarted.
 steps:
   # Two against three: two leaders, in different terms.
   - id: partition
     points: 15
     setup: [calm]
     do:
-      # Whoever is with the leader.
+      # Any follower may be on the leader's side.
       - type: lab cut {leader},{follower:1} {follower:2},{follower:3},{follower:4}
         done: &cut
           not:
@@ -26,18 +28,20 @@ steps:
               - &near4 {link: {from: was:leader, to: was:follower:4, is: clear}}
     predict:
       - id: old
+        hints: [2]
         options: ['yes', 'no']
         is: 'yes'
         after: &two {leaders: {are: 2}, as: two}
       - id: side
+        hints: [1]
         options: [smaller, larger, both, none]
         is: larger
         after: *two
     checks:
-      # Whoever they are, and whoever is with them.
+      # Any two leaders count, with any followers.
       - all: [*two, {link: {from: leader, to: leader:2, is: cut}}]
     mistakes:
-      # Before the last way was cut it heard of the new leader.
+      # The old leader heard of the new one before the last link was cut.
       - when:
           all:
             - *cut
@@ -45,11 +49,12 @@ steps:
             - node: {who: was:leader, is: up}
             - not: {node: {who: was:leader, is: leader}}
         say: heard-of-it
+        restart: true
         at_once: true
         make:
           - cut leader,follower:1 follower:2,follower:3
           - wait: {node: {who: was:leader, is: follower}, within: 60s}
-      # Of any three followers, two are one of these pairs; and the leader is with one at most.
+      # Any three followers include one of these pairs, and the leader reaches at most one node.
       - when:
           all:
             - not: &keeps
@@ -60,6 +65,7 @@ steps:
             - link: {from: was:follower:1, to: was:follower:2, is: cut}
             - link: {from: was:follower:3, to: was:follower:4, is: cut}
         say: too-small
+        fix: lab heal {follower:2} {follower:3},{follower:4}; lab heal {follower:3} {follower:4}
         at_once: true
         make:
           - cut all
@@ -68,11 +74,13 @@ steps:
             - link: {from: was:leader, to: was:follower:2, is: cut}
             - link: {from: was:follower:2, to: was:leader, is: clear}
         say: one-way
+        fix: lab cut {leader},{follower:1} {follower:2},{follower:3},{follower:4}
         at_once: true
         make:
           - cut --from leader --to follower:2
       - when: {all: [*cut, *keeps]}
         say: other-sides
+        restart: true
         at_once: true
         make:
           - cut leader,follower:2,follower:3 follower:1,follower:4
@@ -83,19 +91,19 @@ steps:
     ready:
       - leaders: {are: 2}
       - link: {from: leader, to: leader:2, is: cut}
-      # It has somebody to send a write to.
+      # The old leader can still replicate to a follower.
       - any:
           - link: {from: leader:2, to: follower:1, is: clear}
           - link: {from: leader:2, to: follower:2, is: clear}
           - link: {from: leader:2, to: follower:3, is: clear}
     setup:
-      - calm
+      - settle
       - cut leader,follower:1 follower:2,follower:3,follower:4
       - wait: {leaders: {are: 2}, within: 60s}
     do:
       - type: timeout 3 lab client {leader:2} SET {key} {lost}
         fails: true
-        # Whatever was written.
+        # Any value counts.
         done: &hangs
           as: hangs
           seen:
@@ -111,9 +119,10 @@ steps:
       - lab client {leader} SET {key} {value}
     predict:
       - id: answered
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
-        # Its client has given up, or the other one has its OK.
+        # The client has timed out, or the other client has its OK.
         after:
           all:
             - *hangs
@@ -130,6 +139,7 @@ steps:
                     - who: was:leader
                       raft: {committed: {index: $i}}
       - id: copies
+        hints: [1, 2]
         options: ['0', '1', '2', '3']
         is: '2'
         after: *hangs
@@ -139,6 +149,7 @@ steps:
     mistakes:
       - when: {all: [{leaders: {are: 1}}, {not: {all: [*hangs, *commits]}}]}
         say: healed-already
+        restart: true
         at_once: true
         make:
           - heal
@@ -149,11 +160,11 @@ steps:
     points: 25
     ready:
       - leaders: {are: 2}
-      # Whatever was written.
+      # Any value counts.
       - not_committed: {entry: '* *', held_by: 2}
       - committed: {entry: '* *', on: [leader]}
     setup:
-      - calm
+      - settle
       - cut leader,follower:1 follower:2,follower:3,follower:4
       - wait: {leaders: {are: 2}, within: 60s}
       - shell: timeout 1 lab client {leader:2} SET {key} {lost}; sleep 0.5
@@ -163,6 +174,7 @@ steps:
       - lab heal
     predict:
       - id: stays
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
         after: &overwritten
@@ -173,6 +185,7 @@ steps:
             - who: was:leader:2
               raft: {appended: {}}
       - id: why
+        hints: [1]
         options: [older, term, vote]
         is: term
         after: &stepped-down
@@ -187,6 +200,7 @@ steps:
     mistakes:
       - when: {node: {who: was:leader:2, is: down}}
         say: killed-it
+        fix: lab start {leader:2}
         at_once: true
         make:
           - kill leader:2
@@ -195,15 +209,17 @@ steps:
             - link: {from: was:leader:2, to: was:leader, is: clear}
             - link: {from: was:leader, to: was:leader:2, is: cut}
         say: one-way
+        fix: lab heal
         make:
           - heal --from leader:2 --to leader
 
   # A candidate whose log is behind gets no vote (§5.4.1).
   - id: stale-log
     points: 20
-    setup: [calm]
+    setup: [settle]
+    allow: [cut]
     do:
-      # Whichever follower it was.
+      # Any follower counts, whether its links are held or cut.
       - type: lab hold {follower:1} {leader},{follower:2},{follower:3},{follower:4}
         done:
           any:
@@ -213,6 +229,7 @@ steps:
                 - &held2 {link: {from: was:leader, to: was:follower:2, is: held}}
                 - link: {from: was:leader, to: was:follower:3, is: held}
                 - link: {from: was:leader, to: was:follower:4, is: held}
+                - *cut
             - &refused
               as: refused
               seen:
@@ -223,14 +240,14 @@ steps:
                 also: [{raft: {asked: {text: $x}}}]
                 never: [{who: $c, raft: {state: {role: leader, term: $t}}}]
       - type: lab client {leader} SET {key} {other}
-        # Whatever was written, and through whomever.
+        # Any value counts, through any node.
         done:
           any:
             - *refused
             - &missed
               seen:
                 events:
-                  - link: {rule: {from: was:leader, to: $f, rule: {held: true}}}
+                  - &isolated {link: {rule: {from: was:leader, to: $f}}}
                   - {who: $l, raft: {appended: {entries: [{index: $i, text: $x}]}}}
                   - {who: $l, raft: {committed: {index: $i}}}
                 also: [{raft: {asked: {text: $x}}}]
@@ -239,10 +256,12 @@ steps:
         after: {all: [*missed, {node: {who: candidate, is: candidate}}]}
     predict:
       - id: vote
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
         after: *refused
       - id: compared
+        hints: [1]
         options: [length, last-term, commit]
         is: last-term
         after: *refused
@@ -254,23 +273,25 @@ steps:
     mistakes:
       - when: {all: [*held1, *held2]}
         say: held-the-leader
+        fix: lab heal; lab hold {follower:1} {leader},{follower:2},{follower:3},{follower:4}
         at_once: true
         make:
           - hold leader follower:1,follower:2,follower:3,follower:4
       - when: {all: [{seen: [{raft: {vote: {granted: true}}}]}, {not: *refused}]}
         say: not-behind
+        restart: true
         at_once: true
         make:
           - hold follower:1 leader,follower:2,follower:3,follower:4
           - wait: {node: {who: candidate, is: candidate}, within: 30s}
           - heal
-      # It got what it had missed, and did not ask for a vote.
+      # The follower caught up without asking for votes.
       - when:
           all:
             - not: {any: [*holds, *refused]}
             - seen:
                 events:
-                  - link: {rule: {from: was:leader, to: $f, rule: {held: true}}}
+                  - *isolated
                   - {who: $f, raft: {appended: {entries: [{index: $i, text: $x}]}}}
                 also: [{raft: {asked: {text: $x}}}]
         say: too-early
@@ -285,7 +306,7 @@ steps:
   - id: old-term
     points: 15
     setup:
-      - calm
+      - settle
       - hold --from follower:1 --to leader
       - hold --from follower:2 --to leader
       - hold --from follower:3 --to leader
@@ -297,24 +318,26 @@ steps:
       - heal
       - still
     do:
-      # Whoever it was.
+      # Any follower counts.
       - {type: 'lab step {follower:1} timer', done: {seen: [{raft: {state: {role: candidate}}}]}}
-      # Again and again.
+      # Repeated until its postcondition holds.
       - type: lab deliver
         done: &led
           as: by-hand
           all:
             - seen: {events: [&won {raft: {state: {role: leader, why: won}}}], frozen: true}
-            # Who led while time ran has committed the entry already.
+            # A leader that had time to run has already committed the entry.
             - not: {seen: [&thawed {clock: {frozen: false}}, *won, {clock: {frozen: true}}]}
       - {look: lab status, done: {clock: running}}
       - lab thaw
     predict:
       - id: committed
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
         after: *led
       - id: waits-for
+        hints: [1]
         options: [old-entry, own-entry, all]
         is: own-entry
         after: {committed: {entry: 'SET {key} {lost}'}}
@@ -332,6 +355,7 @@ steps:
     mistakes:
       - when: {all: [{seen: [*thawed]}, {not: *led}]}
         say: by-itself
+        restart: true
         at_once: true
         make:
           - thaw
@@ -340,6 +364,7 @@ steps:
             - clock: frozen
             - node: {who: leader, is: leader}
         say: look-then-thaw
+        fix: lab thaw
         make:
           - step follower:1 timer
           - deliver --from was:follower:1 --to was:follower:2

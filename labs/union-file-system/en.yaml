@@ -1,494 +1,583 @@
 title: 'AUFS: the union file system'
-asks: How the file systems GlusterFS and AUFS work, what they are good for, and how they are used
-explain: |
-  Explain in your own words how AUFS works, and what it is good for: which branch serves a file that is read? What happens when a file of a read-only branch is written, and when it is removed? And how is it used: how does `mount` stack directories, what do rw and ro mean, and how is a branch added or taken away while it is mounted?
+asks: How GlusterFS and AUFS work, what their features are, and how they are used
+explain: >-
+  Explain in your own words how AUFS works and what it is useful for. Which branch does a file come
+  from when it is read? What happens when a file in a read-only branch is changed or deleted? Then
+  explain how to use it: how does `mount` stack directories, what do rw and ro mean, and how do you
+  add or remove a branch while it is mounted?
 about: |
-  A hundred containers need the same Debian, and each wants to change it. A hundred copies would cost a hundred times the disk; one
-  shared copy nobody may write. A union file system solves that: it stacks directories so that they look like one, and
-  only the topmost is written.
+  Suppose that a hundred containers need the same Debian system, and each wants to modify it. A
+  hundred copies waste disk space, but a single shared copy must not be written. A union file system
+  solves this. It stacks several directories, called **branches**, so that they appear as one, and
+  writes only to the top branch.
 
-  You will mount three branches yourself and find out who serves a name, where a change goes, what a deletion
-  leaves behind; add, remove and re-permit branches without unmounting; and let several writable branches share
-  the writing. All files are plain files: at every step you can go and look into the branches.
+  You will mount three branches and find out where files come from, where changes go, and what a
+  deletion leaves behind. You will then change the branches of a live mount, and spread new files
+  over several writable branches. Branches are ordinary directories, so you can inspect them at any
+  time.
 
 steps:
   mount:
     title: Three branches, one directory
     goal: |
-      Mount the directories Branch-0, Branch-1 and Branch-2, the **branches**, as one on `MountPoint`, and see which of them serves a name.
+      A union mount shows several directories, called **branches**, as one. Mount Branch-0, Branch-1
+      and Branch-2 on `MountPoint`, and see which branch each file comes from.
 
-      The file `{name}` is in more than one branch, and so is the directory `{dir}`. Stay in `/srv/union`: while a shell stands in
-      MountPoint, it cannot be unmounted.
+      The file `{name}` and the directory `{dir}` exist in more than one branch. Stay in
+      `/srv/union`: MountPoint cannot be unmounted while your shell is inside it.
     do:
-      - Go to the folder of the branches.
-      - See what each branch holds.
-      - 'Mount. `none` stands where a disk would be named: there is none.'
-      - See what the union shows.
+      - Go to the directory that contains the branches.
+      - List the contents of each branch.
+      - Mount the union. `none` takes the place of a device name.
+      - List the contents of the union.
     hints:
-      - From left to right in `dirs=` is from top to bottom. The leftmost branch is on top.
-      - Of files with one name the topmost counts. Directories with one name are merged.
+      - '`dirs=` lists the branches from top to bottom, so the leftmost branch is on top.'
+      - >-
+        If files have the same name, the topmost one is visible. Directories with the same name are
+        merged.
     debrief: |
-      A name is looked for **from the top down**, one branch after the other:
+      AUFS looks up a name in each branch, **from the top down**:
 
-      - a file ends the search. Files of that name further down are **shadowed**: there, but not seen;
-      - a directory goes on, and all directories of that name are **merged**.
+      - If it finds a file, the search ends. Files with that name in lower branches still exist, but
+        are **hidden**.
+      - If it finds a directory, the search continues, and all directories with that name are
+        **merged**.
 
-      Where no permission is written, the first branch is `rw` and the others are `ro`. Not a byte in the branches has changed: a
-      union is a view, not a copy. `umount MountPoint` takes the view away.
+      By default, the first branch is `rw` and the others are `ro`. Nothing was copied: a union is
+      only a view, and `umount MountPoint` removes it.
 
-      *On a real machine* `mount -t aufs` needs a kernel with AUFS, which was never part of the mainline kernel. What it has, and
-      what Docker uses today, is overlayfs: the same idea with layers that are fixed when it is mounted.
+      *On a real machine*, `mount -t aufs` needs a patched kernel, because AUFS was never merged
+      into Linux. Docker now uses overlayfs, which has the same idea but fixes its layers at mount
+      time.
+    says:
+      overlayfs: >-
+        You mounted overlayfs, but this lab is about AUFS. Unmount it, then mount with `-t aufs`.
     predict:
       serves:
-        ask: From which branch is the file that `cat MountPoint/{name}` shows?
-        options: {Branch-0: Branch-0, Branch-1: Branch-1, Branch-2: Branch-2}
-        against: Which branches have {name}, and which of these is on top?
-        because: The topmost of the branches that have {name} serves it; those below are shadowed.
+        ask: Which branch does `cat MountPoint/{name}` read from?
+        against: Which branches contain {name}, and which of them is highest?
+        because: >-
+          The file comes from the highest branch that contains {name}. The lower copies are hidden.
       names:
         ask: How many names will `ls MountPoint` list?
-        options: {'4': '4', '5': '5', '6': '6'}
-        against: A name that several branches have is listed once.
-        because: The branches have 7 names together, but {name} and {dir} twice each. A name is listed once, so 5.
+        against: A name that exists in several branches is listed once.
+        because: >-
+          The branches have 7 entries in total, but {name} and {dir} each appear twice. That leaves
+          5 different names.
       merged:
-        ask: Branch-1/{dir} has one, Branch-2/{dir} has two. What will `ls MountPoint/{dir}` show?
-        options: {one: one alone, two: two alone, both: both}
-        against: Directories of one name do not shadow each other.
-        because: Directories do not shadow each other, they are merged. Only files of one name shadow each other.
-    says:
-      overlayfs: 'That is a union, but of overlayfs, and this lab is about AUFS. Take it away, then mount with `-t aufs`: `umount /srv/union/MountPoint`'
+        ask: >-
+          Branch-1/{dir} contains the file `one`, and Branch-2/{dir} contains `two`. What will
+          `ls MountPoint/{dir}` show?
+        options:
+          one: only one
+          two: only two
+          both: both files
+        against: Directories with the same name do not hide each other.
+        because: Directories with the same name are merged. Only files hide each other.
 
   new-name:
     title: Where a new file goes
     goal: |
-      Make the new file `{new}` in the directory `{dir}` of the union, and find out in which branch it lies.
+      Create the file `{new}` in the union's directory `{dir}`, and find out which branch stores it.
 
-      The directory is in Branch-1 and Branch-2, but not in Branch-0. The union is mounted with the default permissions.
+      That directory exists in Branch-1 and Branch-2, but not in Branch-0. The union is mounted with
+      the default permissions.
     do:
-      - Go to the folder of the branches.
-      - Write the file through the union.
+      - Go to the directory that contains the branches.
+      - Create the file through the union.
       - Look for it in the branches.
     hints:
       - '`lab union /srv/union/MountPoint` lists the branches and their permissions.'
-      - A ro branch is never written. But Branch-0 has no {dir} yet…
+      - >-
+        AUFS never writes to a read-only branch, but it can create a missing directory in a writable
+        one.
     debrief: |
-      The default policy is `tdp` (top-down parent): the topmost branch that has the parent directory. If that one is
-      not writable, the nearest writable branch **above** it; the parent is made there (owner, mode and times are copied, the
-      contents are not).
+      The default policy, `tdp` (top-down parent), picks the highest branch that contains the parent
+      directory. If that branch is read-only, AUFS uses the nearest writable branch **above** it and
+      creates the parent directory there. It copies the directory's owner, mode and times, but not
+      its contents.
 
-      Only upwards, never downwards. That is why the writable branch is on top. With no writable branch
-      above, the answer is `Read-only file system` (EROFS).
+      AUFS only searches upwards, which is why the writable branch goes on top. If there is none
+      above, the write fails with `Read-only file system` (EROFS).
     says:
-      placed-saw: Nobody has made `{dir}/{new}` through MountPoint yet.
-      placed: The new file `{dir}/{new}` was made through MountPoint, and the union chose a branch for it.
+      placed: '`{dir}/{new}` was created through MountPoint, and the union chose its branch.'
+      placed-saw: '`{dir}/{new}` has not been created through MountPoint yet.'
       placed-look: '`find /srv/union/Branch-* -name {new}`'
-      writable-too: 'Branch-1 is writable now, so it may get the new file. Make it read-only again: `mount -o remount,mod:/srv/union/Branch-1=ro /srv/union/MountPoint`'
-      not-through-the-union: |
-        Where `{new}` lies is not what the union chose among these branches as they are now. Write to `MountPoint/{dir}/{new}` anew, but first
-        `rm /srv/union/MountPoint/{dir}/{new}`
+      writable-too: >-
+        Branch-1 is writable now, so it could receive the new file. Make it read-only again.
+      not-through-the-union: >-
+        The union did not choose the branch for this `{new}`. Remove the file, then create it as
+        `MountPoint/{dir}/{new}`.
     predict:
       permission:
-        ask: No `=PERMISSION` was written. What permission has the third branch, Branch-2?
-        options: {rw: rw (read and write), ro: ro (read only), rr: rr (read only by nature)}
-        against: It is shown by `lab union /srv/union/MountPoint`
-        because: The first branch is rw by default, the others ro. (rr by default are only file systems that cannot be written, such as squashfs.)
+        ask: >-
+          The mount command gave no permissions. Which permission does the third branch, Branch-2,
+          have?
+        options:
+          rw: rw (read-write)
+          ro: ro (read-only)
+          rr: rr (real read-only)
+        against: '`lab union /srv/union/MountPoint` shows the permissions.'
+        because: >-
+          By default, the first branch is rw and the others are ro. Only file systems that cannot be
+          written, such as squashfs, default to rr.
       lands:
-        ask: In which branch will `{dir}/{new}` be?
-        options: {Branch-0: Branch-0, Branch-1: 'Branch-1 (the directory is there)', Branch-2: Branch-2 (the lowest)}
-        against: That branch cannot be written, whatever it holds.
-        because: The directory is in Branch-1, which is ro. The nearest writable branch above is Branch-0.
+        ask: Which branch will store `{dir}/{new}`?
+        options:
+          Branch-0: Branch-0
+          Branch-1: Branch-1 (which has the directory)
+          Branch-2: Branch-2 (the lowest)
+        against: That branch is read-only.
+        because: >-
+          The directory is in Branch-1, which is read-only. The nearest writable branch above it is
+          Branch-0.
 
   copy-up:
     title: Copy-up
     goal: |
-      In MountPoint, read the file `{low}`, open it, and append a line to it, and see which of the three copies it to Branch-0.
+      Read `{low}` through MountPoint, then open it for writing, then append a line. Find out which
+      of the three operations copies it to Branch-0.
 
-      It has 64 KiB and lies in Branch-2 alone, the lowest branch, which is read-only.
+      The file has 64 KiB and exists only in Branch-2, which is read-only.
     do:
-      - Go to the folder of the branches.
-      - Only read it.
-      - Open it for reading and writing, but write nothing. Then look at Branch-0.
-      - Append a line, and look again.
+      - Go to the directory that contains the branches.
+      - Read the file.
+      - Open it for writing without writing anything, then list Branch-0.
+      - Append a line, then list Branch-0 again.
     hints:
-      - It is copied at the moment when `ls -A Branch-0` shows `{low}`.
-      - The name is served by one branch or by the other, never by a part of each.
+      - The file has been copied as soon as `ls -A Branch-0` shows `{low}`.
+      - A file always comes from a single branch. It is never pieced together from two.
     debrief: |
-      **Copy-up**: when a file on a read-only branch is really about to change for the first time, all of it is copied to a
-      writable branch above, and the copy is changed. From then on the copy serves the name, and the original is shadowed,
-      untouched.
+      Before a file in a read-only branch is first modified, AUFS copies it to a writable branch
+      above and modifies the copy. This is called **copy-up**. The copy hides the original, which
+      stays unchanged.
 
-      - What triggers it is a **real change**: a write, a truncation, also chmod, chown, touch. Reading does not, and in AUFS
-        opening alone does not either (overlayfs copies when a file is opened for writing).
-      - The **whole file** is copied, be it for one line. So the first write to a large file takes a moment.
-      - The copy has a temporary name, `.wh..wh.{low}.XXXX`, until it is complete: nobody ever sees half a file.
+      - Only a **real change** triggers it: a write, a truncation, chmod, chown or touch. Reading or
+        opening does not. (overlayfs copies as soon as a file is opened for writing.)
+      - The **whole file** is copied, so the first write to a large file is slow.
+      - The copy is named `.wh..wh.{low}.XXXX` until it is complete, so no program sees half a file.
     says:
-      copied-saw: Nothing has changed it through MountPoint yet.
-      copied: When {low} was first changed, all of it was copied from Branch-2 to Branch-0.
+      copied: The first change to {low} copied the whole file from Branch-2 to Branch-0.
+      copied-saw: The file has not been changed through MountPoint yet.
       copied-look: '`ls -A /srv/union/Branch-0`'
-      upper: The {low} in Branch-0 is a whole file, with your change in it.
-      upper-saw: The {low} in Branch-0 is not like that yet.
+      upper: Branch-0/{low} has the whole file and your change.
+      upper-saw: Branch-0 has no such copy yet.
       upper-look: '`tail -n 2 /srv/union/Branch-0/{low}`'
-      lower: Not a byte of the original in Branch-2 has changed.
-      lower-saw: Branch-2/{low} is not what it was.
+      lower: The original in Branch-2 is unchanged.
+      lower-saw: Branch-2/{low} has been changed.
       lower-look: '`tail -n 2 /srv/union/Branch-2/{low}`'
-      changed-the-branch: |
-        You changed the original in Branch-2 itself. That a branch is read-only means that it is not written **through the
-        union**; past the union it is a plain directory. `Esc u` begins the step anew; then write to `MountPoint/{low}`.
-      written-anew: |
-        What Branch-0 has of {low} now is not the copy that AUFS makes before a change. `>`, `sed -i` and editors write a file anew, and
-        then the old content need not be copied; nor when it is removed. Append with `>>`, but first
-        `rm -f /srv/union/Branch-0/{low} /srv/union/Branch-0/.wh.{low}`
+      changed-the-branch: >-
+        You changed the original in Branch-2 directly. A read-only branch is only protected from
+        writes **through the union**. Write to `MountPoint/{low}` instead.
+      written-anew: >-
+        No copy-up took place. `>`, `sed -i`, editors and `rm` replace or delete the file, so its
+        old content is not needed. Clean up Branch-0, then append with `>>`.
     predict:
       when:
-        ask: What copies {low} to Branch-0?
-        options: {read: reading it, open: opening it for writing, write: appending a line}
-        against: 'That copies nothing yet: look into Branch-0.'
-        because: AUFS waits for the first real change. Neither reading nor opening copies.
+        ask: Which operation copies {low} to Branch-0?
+        options:
+          read: reading it
+          open: opening it for writing
+          write: appending a line
+        against: That operation copies nothing. List Branch-0 to confirm it.
+        because: AUFS waits for the first real change. Reading and opening copy nothing.
       bytes:
-        ask: How many bytes are copied from Branch-2 for this one line?
-        options: {'4': 4 (the new line), '4096': 4096 (a page), '65536': 65536 (the whole file)}
-        against: A branch has a file as a whole, or not at all.
-        because: Branches hold plain files. A name is served by the lower one or by the upper one, never by a part of each.
+        ask: How many bytes are copied from Branch-2 when you append one line?
+        options:
+          '4': 4 (the new line)
+          '4096': 4096 (one page)
+          '65536': 65536 (the whole file)
+        against: A branch stores either the whole file or nothing.
+        because: Branches store ordinary files, and each file comes from a single branch.
       lower:
-        ask: When the line is appended, does Branch-2/{low} change too?
-        options: {changed: 'yes, it has the line as well', same: 'no, not a byte of it'}
-        because: A ro branch is never written. That is why many containers can share one image.
+        ask: Does appending the line also change Branch-2/{low}?
+        options:
+          changed: yes, it gets the line too
+          same: no, it is unchanged
+        because: >-
+          AUFS never writes to a read-only branch. That is why many containers can share one image.
 
   whiteout:
-    title: Deleting, and the whiteout
+    title: 'Deleting files: whiteouts'
     goal: |
-      Remove `{own}` and `{low}` through the union, and see what is new in Branch-0.
+      Delete `{own}` and `{low}` through the union, and see what appears in Branch-0.
 
-      The first is in Branch-0, which is writable, the other in Branch-2, which is not. How do you delete what cannot be written?
+      `{own}` is in the writable Branch-0, and `{low}` is in the read-only Branch-2. How can AUFS
+      delete a file from a branch that it must not write?
     do:
-      - Go to the folder of the branches.
-      - Remove the file of the writable branch.
-      - Remove that of the read-only one.
-      - See what is left in the branches. (`.wh..wh.aufs` and the like are AUFS's own.)
+      - Go to the directory that contains the branches.
+      - Delete the file of the writable branch.
+      - Delete the file of the read-only branch.
+      - List both branches. Names that start with `.wh..wh.` are internal to AUFS.
     hints:
-      - '`ls -A` lists names that begin with a dot.'
-      - A mark is needed only where something below must be hidden.
+      - '`ls -A` also lists names that start with a dot.'
+      - A marker is needed only if a lower branch has a file to hide.
     debrief: |
-      To delete a name of a read-only branch is to put a **whiteout** into a writable branch above: an empty file `.wh.NAME`,
-      which says "from here down, this name does not count".
+      To delete a file of a read-only branch, AUFS creates a **whiteout** in a writable branch above
+      it. A whiteout is an empty file, `.wh.NAME`, that hides NAME in all lower branches.
 
-      `{own}` was in Branch-0 alone, with nothing of that name below. It is simply removed, and needs no mark.
+      `{own}` existed only in Branch-0, so it was simply deleted and needs no whiteout.
 
-      The layers of a Docker image delete files by just such `.wh.` files; that form comes from AUFS.
+      Docker image layers record deletions with the same `.wh.` files. The format comes from AUFS.
     says:
-      removed: Both files were removed through the union.
-      removed-saw: They have not both been removed through the union yet.
+      removed: Both files were deleted through the union.
+      removed-saw: At least one of them has not been deleted through the union yet.
       removed-look: '`ls /srv/union/MountPoint`'
-      marked: Branch-0 has the empty file `.wh.{low}`.
+      marked: Branch-0 contains the empty file `.wh.{low}`.
       marked-look: '`ls -A /srv/union/Branch-0`'
-      marked-by-hand: |
-        You made the mark yourself, so {low} cannot be seen any more, nor removed. Remove it through the union, but first take the mark away:
-        `rm /srv/union/Branch-0/.wh.{low}`
-      removed-from-the-branch: |
-        You removed a file from the branch itself, past the union. So there is nothing left to hide, and no way back.
-        `Esc u` begins the step anew; then
-        `rm MountPoint/{own} MountPoint/{low}`
+      marked-by-hand: >-
+        You created the whiteout yourself, so {low} is hidden and cannot be deleted. Remove the
+        whiteout, then delete {low} through the union.
+      removed-from-the-branch: >-
+        You deleted a file directly from its branch, so it is really gone. Delete the files under
+        MountPoint instead.
     predict:
       which:
-        ask: What is removed and must stay hidden leaves a mark in Branch-0, the file `.wh.NAME`. Which of the two leaves one?
-        options: {own: '{own} alone', low: '{low} alone', both: both}
-        against: A mark is needed only where something below would show.
-        because: Nothing of the name {own} is below, so there is nothing to hide. {low} is still in Branch-2 and must be hidden.
+        ask: >-
+          AUFS can mark a file as deleted by creating `.wh.NAME` in Branch-0. Which of the two files
+          gets such a marker?
+        options:
+          own: only {own}
+          low: only {low}
+          both: both
+        against: A marker is needed only if a lower file would otherwise be visible.
+        because: >-
+          No lower branch has {own}, so there is nothing to hide. {low} is still in Branch-2 and
+          must be hidden.
       lower:
-        ask: After `rm MountPoint/{low}`, is Branch-2/{low} still there?
-        options: {there: still there, gone: gone}
-        because: A ro branch is not written, and deleting is a kind of writing.
+        ask: After `rm MountPoint/{low}`, does Branch-2/{low} still exist?
+        options:
+          there: it still exists
+          gone: it is gone
+        because: AUFS never writes to a read-only branch, and deleting is a write.
 
   back-again:
-    title: Lifting a whiteout
+    title: Removing a whiteout
     goal: |
-      Take the whiteout of `{low}` away, and see what the union shows.
+      `{low}` has just been deleted through the union. Remove its whiteout, and see what the union
+      shows.
 
-      `{low}` was just removed through the union. This time you change the branch **itself**, for through the union names that begin
-      with `.wh.` cannot be seen.
+      This time, change the branch **directly**: names that start with `.wh.` are not visible
+      through the union.
     do:
-      - Go to the folder of the branches.
-      - See the whiteout. (`.wh..wh.aufs` and the like are AUFS's own.)
-      - Remove it, in the branch.
+      - Go to the directory that contains the branches.
+      - Find the whiteout. Names that start with `.wh..wh.` are internal to AUFS.
+      - Remove it from the branch.
       - Read the file through the union.
     hints:
-      - A whiteout only hides. The original has been in Branch-2 all the time.
-      - Remove it in Branch-0, not in MountPoint.
+      - A whiteout only hides a file. The original is still in Branch-2.
+      - Remove the whiteout in Branch-0, not in MountPoint.
     debrief: |
-      Without the whiteout the original in Branch-2 shows again. The "deletion" never touched it.
+      Without the whiteout, the original in Branch-2 is visible again. The deletion never touched
+      it.
 
-      So **do not lose the `.wh.` files when you copy or replace a writable branch**: what was deleted would come back.
-      If a file of that name is made through the union, AUFS takes the whiteout away itself.
+      So **keep the `.wh.` files when you copy or replace a writable branch**, or deleted files will
+      reappear. If you create a file with the same name through the union, AUFS removes the whiteout
+      itself.
     says:
-      made-anew: |
-        You made a new {low}. The whiteout is gone indeed (the new file took its place), but the name is served by
-        the new file in Branch-0, not by the original. Remove it, which makes the whiteout anew, then take that away:
-        `rm /srv/union/MountPoint/{low}`
+      made-anew: >-
+        You created a new {low}. It replaced the whiteout, but it also hides the original. Delete
+        it, which brings the whiteout back, and then remove the whiteout.
     predict:
       content:
-        ask: Without the whiteout, what will MountPoint/{low} be?
-        options: {empty: an empty file, old: as it was before}
-        because: The original has been in Branch-2 all the time.
+        ask: What will MountPoint/{low} contain once the whiteout is removed?
+        options:
+          empty: nothing
+          old: its original content
+        because: The original has been in Branch-2 all along.
 
   opaque:
     title: An opaque directory
     goal: |
-      Remove the directory `{dir}`, make a new one **of the same name**, and see whether the old files come back.
+      Delete the directory `{dir}`, create a new one **with the same name**, and see whether the old
+      files reappear.
 
-      It has a file in Branch-1 and one in Branch-2, both read-only.
+      It has one file in Branch-1 and one in Branch-2. Both branches are read-only.
     do:
-      - Go to the folder of the branches.
-      - Remove the directory.
-      - See the mark that it leaves.
-      - Make it anew.
-      - See the new directory, and the mark in it.
+      - Go to the directory that contains the branches.
+      - Delete the directory.
+      - Look at the marker that this leaves.
+      - Create the directory again.
+      - List the new directory, in the union and in Branch-0.
     hints:
-      - Below the new directory are two of the same name. If they were merged as usual, the deleted files would be back.
-      - The mark changes from "this name does not count" to "do not merge what is below"; it is inside the new directory.
+      - >-
+        Two lower branches have a directory with this name. If they were merged as usual, the
+        deleted files would reappear.
+      - >-
+        The name exists again, so a whiteout cannot be used. Look for a marker inside the new
+        directory.
     debrief: |
-      After `rm -r`, Branch-0 has the whiteout `.wh.{dir}`. The `mkdir` puts a real directory in its place, with the mark
-      `.wh..wh..opq` in it: this directory is **opaque**, and those of its name below are not merged into it.
+      After `rm -r`, Branch-0 has the whiteout `.wh.{dir}`. `mkdir` replaces it with a real
+      directory that contains the marker `.wh..wh..opq`. This makes the directory **opaque**: lower
+      directories with the same name are not merged into it.
 
-      Without the mark, one and two would come back as soon as the new directory was made.
+      Without the marker, the files `one` and `two` would reappear in the new directory.
     says:
-      marked: Branch-0/{dir} has the mark `.wh..wh..opq`.
+      marked: Branch-0/{dir} contains the marker `.wh..wh..opq`.
       marked-look: '`ls -A /srv/union/Branch-0/{dir}`'
-      below: The files in the two lower branches are still there.
+      below: The files in the two lower branches still exist.
       below-look: '`ls /srv/union/Branch-1/{dir} /srv/union/Branch-2/{dir}`'
-      past-the-union: |
-        You made {dir} in the branch, past the union, so AUFS put no mark into it, and the whiteout is still beside it. Make it in
-        MountPoint, but first
-        `rmdir /srv/union/Branch-0/{dir}`
-      only-removed: 'The directory is removed but not made anew: there is only the whiteout `.wh.{dir}`. Now `mkdir /srv/union/MountPoint/{dir}`'
-      only-emptied: |
-        You only emptied the directory: its files have a whiteout each, but it is still the same directory, so nothing is
-        opaque. The directory itself must go, too, and be made anew:
-        `rm -r /srv/union/MountPoint/{dir}; mkdir /srv/union/MountPoint/{dir}`
+      past-the-union: >-
+        You created {dir} directly in the branch, so AUFS added no marker and the whiteout is still
+        there. Remove the directory, then create it in MountPoint.
+      only-removed: >-
+        The directory is deleted, and only the whiteout `.wh.{dir}` is left. Now create it again.
+      only-emptied: >-
+        You only emptied the directory. Each file has a whiteout, but the directory is not opaque.
+        Delete the directory itself, and create it again.
     predict:
       inside:
-        ask: Removed and made anew, what will `ls -A MountPoint/{dir}` show?
-        options: {old: one and two as before, empty: nothing}
-        because: The new directory is opaque, so those below are not merged into it.
+        ask: >-
+          After the directory is deleted and created again, what will `ls -A MountPoint/{dir}` show?
+        options:
+          old: the files one and two
+          empty: nothing
+        because: The new directory is opaque, so the lower directories are not merged into it.
       mark:
-        ask: Which mark in Branch-0 hides the old files of {dir} in the end?
-        options: {whiteout: '.wh.{dir}', opaque: '{dir}/.wh..wh..opq'}
-        because: The name exists again, so its whiteout is gone. Hiding what is below is now the work of .wh..wh..opq in the new directory.
+        ask: In the end, which marker in Branch-0 hides the old files of {dir}?
+        options:
+          whiteout: .wh.{dir}
+          opaque: '{dir}/.wh..wh..opq'
+        because: >-
+          The name exists again, so its whiteout is gone. The marker .wh..wh..opq in the new
+          directory now hides the lower files.
 
   mod:
-    title: 'Another permission: ro and ro+wh'
+    title: 'Changing permissions: ro and ro+wh'
     goal: |
-      Make Branch-1 `ro+wh` on the live mount, and see whether `{low}` is still there.
+      Change Branch-1 to `ro+wh` without unmounting, and see whether `{low}` is still visible.
 
-      Branch-1 used to be a writable layer and still has a whiteout, `.wh.{low}`. Now it is `ro`.
+      Branch-1 used to be writable, and still contains the whiteout `.wh.{low}`. It is now mounted
+      as `ro`.
     do:
-      - Is {low} there?
-      - Change the permission, without unmounting.
-      - And now?
+      - See whether {low} is visible.
+      - Change the permission of the live mount.
+      - List the union again.
     hints:
-      - 'The homework says it of ro branches: they "never get a lookup of a whiteout".'
-      - '`+wh` means: read-only, but its whiteouts count.'
+      - AUFS does not look for whiteouts in an `ro` branch.
+      - '`ro+wh` means that the branch is read-only, but its whiteouts apply.'
     debrief: |
-      Whiteouts on a `ro` branch **do not count**. AUFS does not even look for them, which is faster, and a plain read-only
-      directory has none anyway.
+      AUFS **ignores** whiteouts in an `ro` branch. An ordinary read-only directory has none, and
+      skipping the lookup is faster.
 
-      But when a writable layer is put underneath as a read-only one (like the middle layers of a Docker image), what it
-      deleted must stay deleted. Hence `ro+wh`.
+      When a formerly writable layer is reused as a read-only one, like the middle layers of a
+      Docker image, its deletions must still apply. That is what `ro+wh` is for.
 
-      `mod:` gives the **whole** permission: an attribute that is not repeated is gone.
+      `mod:` replaces the **whole** permission, so any attribute that you do not repeat is removed.
     says:
-      live-saw: The permission has not been changed on the live mount yet.
       live: The permission was changed on the live mount.
+      live-saw: The permission has not been changed on the live mount yet.
       live-look: '`lab union /srv/union/MountPoint`'
-      not-live: |
-        You mounted it anew with `ro+wh`. This step asks for a change of the **live** mount: open files and running programs
-        do not notice. Take `+wh` away, live, and then set it so: `mount -o remount,mod:/srv/union/Branch-1=ro /srv/union/MountPoint`
-      no-whiteout: 'Branch-1 has lost its whiteout, so nothing hides {low} any more. Put it back: `touch /srv/union/Branch-1/.wh.{low}`'
-      another-branch: |
-        This step is about Branch-1; Branch-2 was read-only, and is to stay so:
-        `mount -o remount,mod:/srv/union/Branch-2=ro /srv/union/MountPoint`
-      made-writable: |
-        You made Branch-1 rw. Its whiteouts do count now, but it can be written as well. Take it back, then give it `ro+wh`:
-        `mount -o remount,mod:/srv/union/Branch-1=ro /srv/union/MountPoint`
+      not-live: >-
+        You mounted the union again with `ro+wh`. This step asks you to change the **live** mount,
+        which does not disturb running programs. Remove `+wh` with a remount, then add it in the
+        same way.
+      no-whiteout: The whiteout in Branch-1 is gone, so nothing hides {low}. Create it again.
+      another-branch: This step changes only Branch-1. Branch-2 must stay `ro`.
+      made-writable: >-
+        You made Branch-1 `rw`. Its whiteouts apply now, but it is also writable. Change it back to
+        `ro`, then to `ro+wh`.
     predict:
       before:
-        ask: Branch-1 holds the whiteout `.wh.{low}`, and Branch-2 holds {low}. While Branch-1 is ro, does `ls MountPoint` show {low}?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: Whiteouts on a ro branch do not count, so the {low} of Branch-2 is seen.
+        ask: >-
+          Branch-1 contains the whiteout `.wh.{low}`, and Branch-2 contains {low}. While Branch-1 is
+          ro, does `ls MountPoint` show {low}?
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: Whiteouts in an ro branch are ignored, so the {low} of Branch-2 is visible.
       after:
         ask: Once Branch-1 is ro+wh, does `ls MountPoint` show {low}?
-        options: {'yes': 'yes', 'no': 'no'}
-        because: With +wh, .wh.{low} in Branch-1 hides the {low} below.
+        options:
+          'yes': 'yes'
+          'no': 'no'
+        because: With +wh, the whiteout in Branch-1 hides the {low} below it.
 
   add-del:
-    title: Branches come and go on a live mount
+    title: Adding and removing branches
     goal: |
-      Add the directory Extra to the live union at index 1, then take Branch-2 away.
+      Add the directory Extra to the live union at index 1, then remove Branch-2 from the union.
 
-      The topmost branch has index 0. Extra has a file `{own}` and a file `{middle}` of its own.
+      The top branch has index 0. Extra has its own files named `{own}` and `{middle}`.
     do:
-      - Add it at index 1 (the topmost has 0).
-      - Take the lowest branch away.
-      - See what the union shows now.
+      - Add Extra at index 1.
+      - Remove the lowest branch.
+      - List the union.
     hints:
       - With Extra added, the order from the top is Branch-0, Extra, Branch-1, Branch-2.
-      - A branch that is taken away is only no longer looked at. The directory on the disk stays as it is.
+      - Removing a branch only takes it out of the union. Its directory is not changed.
     debrief: |
-      "Add, remove and change the directories of a mount in real time": this is it. A layer more covers more, and when one is
-      lifted, what was below it shows. The kernel's own overlayfs still cannot do that: its layers are fixed
-      when it is mounted.
+      AUFS can add, remove and modify branches while it is mounted. A new branch hides files below
+      it, and removing a branch reveals them again. overlayfs cannot do this, because its layers are
+      fixed at mount time.
 
-      While somebody has a file of the branch open, `del:` is refused (EBUSY). Try it: hold a file with `tail -f FILE &`.
+      `del:` fails with EBUSY while a file in the branch is open. You can try this by holding a file
+      open with `tail -f FILE &`.
     says:
-      deleted: |
-        You deleted files of Branch-2 itself. To take a branch away only ends its part in the union: `del:` touches no file. `Esc u` begins the
-        step anew.
-      live-saw: No branch has come or gone on the live mount yet.
-      live: The branches came and went on the live mount.
+      deleted: >-
+        You deleted the files of Branch-2. Removing a branch with `del:` leaves its files untouched.
+      live: The branches were changed on the live mount.
+      live-saw: No branch has been added to the live mount yet.
       live-look: '`lab union /srv/union/MountPoint`'
-      not-live: |
-        You mounted it anew with Extra. This step asks for changes of the **live** mount. Take Extra out, live, and then add it so:
-        `mount -o remount,del:/srv/union/Extra /srv/union/MountPoint`
-      wrong-branch: Branch-1 is not in the union any more. This step takes Branch-2 away, and that alone. `Esc u` begins the step anew.
-      another-place: |
-        Extra is at another index than 1. It must come out before it is added anew:
-        `mount -o remount,del:/srv/union/Extra /srv/union/MountPoint`
-      still-three: Extra is there; so is Branch-2. Now `mount -o remount,del:/srv/union/Branch-2 /srv/union/MountPoint`
+      not-live: >-
+        You mounted the union again with Extra. This step asks you to change the **live** mount.
+        Remove Extra with a remount, then add it in the same way.
+      wrong-branch: You removed Branch-1. This step removes only Branch-2.
+      another-place: Extra is not at index 1. Remove it, then add it again.
+      still-three: Extra has been added. Now remove Branch-2.
     predict:
       middle:
-        ask: With Extra added, who serves `{middle}`? (Before, only Branch-1 had it.)
-        options: {Branch-0: Branch-0, Extra: Extra, Branch-1: Branch-1}
-        against: 'Look at the order of the branches: Extra has index 1.'
+        ask: >-
+          Until now, only Branch-1 had `{middle}`. Which branch does it come from after Extra is
+          added?
+        against: Look at the order of the branches. Extra has index 1.
         because: Extra is at index 1, above Branch-1.
       own:
-        ask: With Extra added, who serves `{own}`? (Before, only Branch-0 had it.)
-        options: {Branch-0: Branch-0, Extra: Extra, Branch-1: Branch-1}
-        against: 'Look at the order of the branches: Extra has index 1.'
-        because: Branch-0 is still on top and shadows the file in Extra.
+        ask: >-
+          Until now, only Branch-0 had `{own}`. Which branch does it come from after Extra is added?
+        against: Look at the order of the branches. Extra has index 1.
+        because: Branch-0 is still on top, and hides the file in Extra.
       disk:
-        ask: With Branch-2 taken away, is Branch-2/{low} still on the disk?
-        options: {there: still there, gone: gone}
-        because: del takes the branch out of the union and does not touch the files in it.
+        ask: After Branch-2 is removed from the union, does Branch-2/{low} still exist on disk?
+        options:
+          there: it still exists
+          gone: it is gone
+        because: '`del` takes the branch out of the union without touching its files.'
 
   round-robin:
-    title: 'Sharing the load in turn: create=rr'
+    title: 'Load balancing: create=rr'
     goal: |
-      Let Branch-0 and Branch-1 take the new files in turn, and make six files, `{new}-1` to `{new}-6`.
+      Make Branch-0 and Branch-1 take turns storing new files. Then create six files, `{new}-1` to
+      `{new}-6`.
 
-      `create=rr` is round robin. (The permission `rr` behind a branch is another thing, "real read-only".)
+      In `create=rr`, rr means round robin. It is unrelated to the branch permission `rr` (real
+      read-only).
     do:
-      - Make Branch-1 writable too, and choose the policy.
-      - Make six files.
-      - See where they lie.
+      - Make Branch-1 writable too, and set the policy.
+      - Create six files.
+      - See which branches store them.
     hints:
-      - A file each, in turn.
-      - Six files, two writable branches.
+      - Each writable branch gets one file in turn.
+      - There are six files and two writable branches.
     debrief: |
-      `create=` decides in which writable branch a **new name** is made; with `rr`, each has its turn. A file that exists
-      is changed where it is. In the union the six files are in one directory; on which disk each one lies, its user need
-      not know.
+      `create=` chooses the writable branch for each **new** file. With `rr`, the branches take
+      turns. An existing file is always modified in the branch that stores it.
+
+      The union shows all six files in one directory, so users need not know which disk holds which
+      file.
     says:
-      six-saw: Not all six are there.
       six: The union has the six files {new}-1 to {new}-6.
+      six-saw: Some of the six files are missing.
       six-look: '`ls /srv/union/MountPoint`'
-      balanced-saw: They have not, or the policy did not put them there.
-      balanced: Branch-0 and Branch-1 have three each.
+      balanced: Branch-0 and Branch-1 store three files each.
+      balanced-saw: They do not, or the policy did not place the files.
       balanced-look: '`ls /srv/union/Branch-0 /srv/union/Branch-1`'
-      made-before: |
-        These six are not three and three. (They were made before, or by an editor, whose temporary files take turns too.) Make them anew:
-        `rm /srv/union/MountPoint/{new}-*; for i in 1 2 3 4 5 6; do echo $i > /srv/union/MountPoint/{new}-$i; done`
-      other-branches: |
-        Branch-0 and Branch-1 are to take turns, so Branch-0 stays writable, and Branch-2 read-only. `Esc u` begins the step anew.
-      no-turns: |
-        The branches do not take turns yet. For that Branch-1 must be writable, **and** the policy must be `rr`:
-        `mount -o remount,mod:/srv/union/Branch-1=rw,create=rr /srv/union/MountPoint`
+      made-before: >-
+        The six files are not split evenly. They were created before the policy was set, or by an
+        editor whose temporary files also take turns. Create them again.
+      other-branches: >-
+        Branch-0 and Branch-1 should take turns, so Branch-0 must stay writable and Branch-2
+        read-only.
+      no-turns: >-
+        The branches are not taking turns yet. Branch-1 must be writable, **and** the policy must be
+        `rr`.
     predict:
       share:
         ask: How many of the six new files will be in Branch-1?
-        options: {'0': '0', '2': '2', '3': '3', '6': '6'}
-        against: The writable branches take turns. How many are there?
-        because: Two branches are writable (Branch-2 is ro and has no turn), and they take one file each in turn.
+        against: The writable branches take turns. How many of them are there?
+        because: >-
+          Two branches are writable, and they take turns. Branch-2 is read-only and gets no files.
 
   most-free-space:
-    title: 'Sharing the load by room: create=mfs'
+    title: 'Load balancing: create=mfs'
     goal: |
-      Mount disk1 and disk2, **both writable**, as one pool on `/srv/pool/all`, then make the file `{new}` in it, and see on which disk it lies.
+      Mount disk1 and disk2 on `/srv/pool/all`, **both writable**. Then create the file `{new}`
+      there, and see which disk stores it.
 
-      They are in /srv/pool, and differ in size. `create=mfs` goes by the most free space.
+      The two disks are in /srv/pool and have different sizes. `create=mfs` picks the branch with
+      the most free space.
     do:
-      - See how large they are.
-      - Mount them as one, both writable.
-      - Make a file.
-      - See where it lies.
+      - Compare the sizes of the disks.
+      - Mount them as one union, both writable.
+      - Create a file.
+      - See which disk stores it.
     hints:
-      - Free space is the column Avail of `df -h`.
-      - The order of the branches does not matter here.
+      - The Avail column of `df -h` shows the free space.
+      - The order of the branches does not matter for this policy.
     debrief: |
-      `create=mfs` goes by free space, not by the order of the branches. (The figure is cached for a while, 30 seconds by
-      default.) So several small disks make one large pool, and if one breaks, the files on the others are still plain
-      files.
+      `create=mfs` chooses by free space, not by branch order. The measurement is cached, for 30
+      seconds by default. Several small disks can thus form one large pool, and if one fails, the
+      files on the others remain readable.
 
-      But **a file is in one branch as a whole**. However large, it is not split; that is not RAID.
+      However, **each file is stored whole in one branch**, however large it is. This is not RAID.
     says:
-      no-policy: |
-        You left out `create=mfs`, so the default policy decides where new files go. Mount again with `,create=mfs`, but first
-        `umount /srv/pool/all`
-      by-room: '{new} was made when both disks could be written, and the policy was `mfs`.'
-      by-room-saw: It was not made like that yet.
+      no-policy: >-
+        You left out `create=mfs`, so the default policy places new files. Unmount, then mount again
+        with `,create=mfs`.
+      by-room: '{new} was created while both disks were writable and the policy was `mfs`.'
+      by-room-saw: It has not been created that way yet.
       by-room-look: '`rm /srv/pool/all/{new}; echo {n0} > /srv/pool/all/{new}`'
-      made-before: |
-        {new} was made before, or put there by hand: `create=mfs` has not chosen between both disks. Write it once more:
-        `rm /srv/pool/all/{new}; echo {n0} > /srv/pool/all/{new}`
-      one-writable: |
-        The union cannot choose: it needs both disks, and both writable. Without `=rw`, only the first is.
-        Mount again with `=rw` behind both, but first `umount /srv/pool/all`
+      made-before: >-
+        {new} was created earlier or directly on a disk, so `create=mfs` did not place it. Create it
+        again.
+      one-writable: >-
+        The union needs both disks as writable branches. Without `=rw`, only the first one is
+        writable. Unmount, then mount again with `=rw` after each disk.
     predict:
       lands:
-        ask: On which disk will the new file be?
-        options: {disk1: disk1, disk2: disk2}
-        because: When the file was made, that disk had more free space.
+        ask: Which disk will store the new file?
+        because: That disk had more free space when the file was created.
 
   real-read-only:
     title: ro and rr
     goal: |
-      Mount Branch-1 as `ro` and Branch-2 as `rr`, **read** `{middle}` and `{new}` in MountPoint, then change `Branch-1/{middle}` and
-      `Branch-2/{new}` themselves, past the union, and see which change it notices.
+      Mount Branch-1 as `ro` and Branch-2 as `rr`, and **read** `{middle}` and `{new}` through
+      MountPoint. Then change `Branch-1/{middle}` and `Branch-2/{new}` directly, and see which
+      change the union notices.
 
-      `ro` is "I do not write it"; `rr` (real read-only) is "it never changes at all".
+      `ro` means that AUFS does not write to the branch. `rr` (real read-only) promises that nothing
+      else does either.
     do:
-      - Go to the folder of the branches.
-      - Mount.
-      - Read both files (each is {n1}), replace them in the branches themselves, and read them again.
+      - Go to the directory that contains the branches.
+      - Mount the union.
+      - Read both files (each contains {n1}), replace them in their branches, and read them again.
     hints:
-      - To notice changes that go past the union, AUFS must watch the branch's directories.
-      - For an rr branch AUFS takes your word and watches no more.
+      - To notice direct changes, AUFS has to watch the branch's directories.
+      - AUFS trusts that an rr branch never changes, and does not watch it.
     debrief: |
-      With a `ro` branch AUFS must still be on its guard, for somebody may change it behind its back. With an `rr` branch you
-      promised that it never changes (a CD, a squashfs), so nothing is watched and what is cached counts: faster. How close AUFS
-      watches is the option `udba` (user's direct branch access).
+      AUFS has to watch an `ro` branch, because another program may change it directly. The option
+      `udba` (user's direct branch access) sets how closely. An `rr` branch is assumed never to
+      change, so AUFS skips the watching and trusts its cache, which is faster.
 
-      Who breaks that promise reads old content, and AUFS is not to blame. So `rr` is for branches that are read-only
-      **by nature**. (AUFS itself shows old content only of a file that was **replaced**, as `sed -i` does; what `echo >` writes into the
-      same file it shows at once; here it does not.)
+      If an `rr` branch does change, readers get stale content. Use `rr` only for media that
+      **cannot** be written, such as a CD or a squashfs.
+
+      The real AUFS returns stale content only for a file that was **replaced**, as by `sed -i`.
+      Here it also does so for a file that was overwritten in place.
     says:
-      not-rr: |
-        Branch-2 is ro, not rr, so AUFS watches it too. `Esc u` begins the step anew; put `=rr` behind it.
-      not-read-before: |
-        The union remembers nothing old of {new}: it was changed before it was read. Now read it, and change it once more:
-        `cat /srv/union/MountPoint/{new}; sed -i 's/.*/{n0}/' /srv/union/Branch-2/{new}`
+      not-rr: Branch-2 is `ro`, so AUFS watches it too. Mount it with `=rr`.
+      not-read-before: >-
+        {new} was changed before it was read, so the union has no old copy in its cache. Read it,
+        then change it again.
+      kept: The union still shows the old content of {new}, because Branch-2 is rr.
+      kept-saw: The union is not showing stale content for {new}.
       kept-look: '`cat /srv/union/MountPoint/{new}`'
-      kept-saw: The union does not show the old {new}.
-      kept: The union still shows what {new} was before, for Branch-2 is rr.
-      noticed-look: '`cat /srv/union/MountPoint/{middle}`'
-      noticed-saw: The union does not show the change in Branch-1 yet.
       noticed: The union shows the change in Branch-1 (ro).
-      through-the-union: |
-        You wrote through MountPoint, so there is a file in Branch-0 now, and it covers the one below. `Esc u` begins the step
-        anew; write to `Branch-1/{middle}` and `Branch-2/{new}` themselves.
+      noticed-saw: The union does not show a change in Branch-1 yet.
+      noticed-look: '`cat /srv/union/MountPoint/{middle}`'
+      through-the-union: >-
+        You wrote through MountPoint, so a copy in Branch-0 now hides the lower file. Change
+        `Branch-1/{middle}` and `Branch-2/{new}` directly instead.
     predict:
       ro:
         ask: '{middle} was replaced in Branch-1 (ro). What does `cat MountPoint/{middle}` show?'
-        options: {old: the old contents, new: what was written last}
-        because: A ro branch is watched, so the union knows at once.
+        options:
+          old: the old content
+          new: the new content
+        because: AUFS watches an ro branch, so it notices the change immediately.
       rr:
         ask: '{new} was replaced in Branch-2 (rr). What does `cat MountPoint/{new}` show?'
-        options: {old: the old contents, new: what was written last}
-        because: An rr branch is not watched, and what was read before is still cached.
+        options:
+          old: the old content
+          new: the new content
+        because: AUFS does not watch an rr branch, and the earlier read is still cached.

@@ -4,7 +4,7 @@ order: 30
 picture: union
 world: {}
 vars:
-  # Which branch holds {name} first: each student's own.
+  # The highest branch that contains {name}.
   first: ['0', '1']
   name: [moon, river, cloud, stone, bridge, harbour, island, valley]
   own: [tea, rice, salt, silk, jade, plum, lotus, bamboo]
@@ -17,16 +17,15 @@ vars:
   n2: {from: 700, to: 999}
 
 steps:
-  # The homework's own mount line: who serves a name, how many names there are.
+  # The homework's mount command: which branch a file comes from, and which names are listed.
   - id: mount
     points: 10
     setup:
+      - &unmount
+        reset: {unmount: [/srv/union/MountPoint, /srv/pool/all, /srv/pool/disk1, /srv/pool/disk2]}
       - &tree
         shell: |
           cd /srv
-          for m in union/MountPoint pool/all pool/disk1 pool/disk2; do
-            while umount $m 2>/dev/null || umount -l $m 2>/dev/null; do :; done
-          done
           find union pool -maxdepth 1 ! -type d -delete 2> /dev/null
           for d in Branch-0 Branch-1 Branch-2 Extra MountPoint; do mkdir -p union/$d; done
           find union -xdev -mindepth 2 -delete
@@ -47,14 +46,17 @@ steps:
       - look: ls MountPoint MountPoint/{dir}
     predict:
       - id: serves
+        hints: [1]
         options: [Branch-0, Branch-1, Branch-2]
         is: 'Branch-{first}'
         answer: {served: {at: /srv/union/MountPoint, path: '/{name}'}}
       - id: names
+        hints: [2]
         options: ['4', '5', '6']
         is: '5'
         answer: {shell: ls /srv/union/MountPoint | wc -l}
       - id: merged
+        hints: [2]
         options: [one, two, both]
         is: both
         answer:
@@ -63,16 +65,18 @@ steps:
     checks:
       - union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-0, /srv/union/Branch-1, /srv/union/Branch-2]}
     mistakes:
-      - when: {shell: {run: "grep ' /srv/union/MountPoint ' /proc/mounts | tail -n 1 | grep -q ' overlay '"}}
+      - when: {mount: {at: /srv/union/MountPoint, type: overlay}}
         say: overlayfs
+        fix: umount /srv/union/MountPoint
         at_once: true
         make:
           - shell: mount -t overlay overlay -o lowerdir=/srv/union/Branch-1:/srv/union/Branch-2 /srv/union/MountPoint
 
-  # Default permissions, and where a new name goes: upwards to the writable branch, its parents made there.
+  # Default permissions. A new file goes to a writable branch above, with its parent directories.
   - id: new-name
     points: 10
     setup:
+      - *unmount
       - *tree
       - &mounted
         shell: cd /srv/union && mount -t aufs -o dirs=./Branch-0:./Branch-1:./Branch-2 none ./MountPoint
@@ -82,9 +86,11 @@ steps:
       - look: ls Branch-*/{dir}
     predict:
       - id: permission
+        hints: [1]
         options: [rw, ro, rr]
         is: ro
       - id: lands
+        hints: [2]
         options: [Branch-0, Branch-1, Branch-2]
         is: Branch-0
         after: &placed
@@ -100,24 +106,26 @@ steps:
     mistakes:
       - when: {union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-1=rw]}}
         say: writable-too
+        fix: mount -o remount,mod:/srv/union/Branch-1=ro /srv/union/MountPoint
         at_once: true
         make:
           - shell: mount -o remount,mod:/srv/union/Branch-1=rw /srv/union/MountPoint
       - when: {all: [*is-there, {not: *placed}]}
         say: not-through-the-union
+        fix: rm /srv/union/MountPoint/{dir}/{new}
         at_once: true
         make:
           - shell: echo {n0} > /srv/union/Branch-1/{dir}/{new}
 
-  # Copy-up: at the first real change, whole, and the lower file stays.
+  # The first real change copies the whole file, and the lower file stays.
   - id: copy-up
     points: 15
-    setup: [*tree, *mounted]
+    setup: [*unmount, *tree, *mounted]
     do:
       - cd /srv/union
       - look: head -n 1 MountPoint/{low}
       - type: '(exec 3<> MountPoint/{low}); ls -A Branch-0'
-        # That this copies nothing can be seen only before something is copied.
+        # This is pointless once the file has been copied.
         done:
           any:
             - seen: [{typed: {line: '*<>*{low}*'}}]
@@ -125,10 +133,12 @@ steps:
       - echo {n0} >> MountPoint/{low}; ls -A Branch-0
     predict:
       - id: when
+        hints: [1]
         options: [read, open, write]
         is: write
         after: *copied
       - id: bytes
+        hints: [2]
         options: ['4', '4096', '65536']
         is: '65536'
         after: *copied
@@ -146,6 +156,7 @@ steps:
       - when:
           not: {shell: {run: 'yes {n2} | head -c 65536 | cmp - /srv/union/Branch-2/{low}'}}
         say: changed-the-branch
+        restart: true
         at_once: true
         make:
           - shell: echo {n0} >> /srv/union/Branch-2/{low}
@@ -154,14 +165,15 @@ steps:
             - all: [{shell: {run: 'cd /srv/union/Branch-0 && [ -e {low} -o -e .wh.{low} ]'}}, {not: *copied}]
             - shell: {run: 'cd /srv/union/Branch-0 && [ $(wc -c < {low}) -lt 65536 ]'}
         say: written-anew
+        fix: rm -f /srv/union/Branch-0/{low} /srv/union/Branch-0/.wh.{low}
         at_once: true
         make:
           - shell: sed -i '$a {n0}' /srv/union/MountPoint/{low}
 
-  # Whiteout: made only where something below must be hidden; taken away, the name is back.
+  # A whiteout is created only if a lower file must be hidden.
   - id: whiteout
     points: 15
-    setup: [*tree, *mounted]
+    setup: [*unmount, *tree, *mounted]
     do:
       - cd /srv/union
       - {type: 'rm MountPoint/{own}', done: {seen: [&own-removed {union: {removed: {path: '/{own}'}}}]}}
@@ -169,6 +181,7 @@ steps:
       - look: ls -A Branch-0 Branch-2
     predict:
       - id: which
+        hints: [2]
         options: [own, low, both]
         is: low
         answer:
@@ -188,6 +201,7 @@ steps:
     mistakes:
       - when: {all: [{file: {path: '/srv/union/Branch-0/.wh.{low}'}}, {not: {seen: [*low-removed]}}]}
         say: marked-by-hand
+        fix: rm /srv/union/Branch-0/.wh.{low}
         at_once: true
         make:
           - shell: touch /srv/union/Branch-0/.wh.{low}
@@ -196,14 +210,16 @@ steps:
             - file: {path: '/srv/union/Branch-2/{low}', absent: true}
             - all: [{file: {path: '/srv/union/Branch-0/{own}', absent: true}}, {not: {seen: [*own-removed]}}]
         say: removed-from-the-branch
+        restart: true
         at_once: true
         make:
           - shell: cd /srv/union && rm Branch-0/{own} MountPoint/{low}
 
-  # The other way round: without its whiteout a name is back.
+  # Removing the whiteout makes the file visible again.
   - id: back-again
     points: 5
     setup:
+      - *unmount
       - *tree
       - *mounted
       - shell: rm /srv/union/MountPoint/{low}
@@ -214,6 +230,7 @@ steps:
       - look: head -n 1 MountPoint/{low}
     predict:
       - id: content
+        hints: [1]
         options: ['empty', 'old']
         is: old
         answer: {shell: 'case "$(head -n 1 /srv/union/MountPoint/{low})" in {n2}) echo old;; "") echo empty;; *) exit 1;; esac'}
@@ -223,28 +240,31 @@ steps:
     mistakes:
       - when: {all: [{file: {path: '/srv/union/Branch-0/{low}'}}, *lifted]}
         say: made-anew
+        fix: rm /srv/union/MountPoint/{low}
         at_once: true
         make:
           - shell: touch /srv/union/MountPoint/{low}
 
-  # An opaque directory: removed, made anew, and what was below does not come back.
+  # A directory that is deleted and created again is opaque.
   - id: opaque
     points: 10
-    setup: [*tree, *mounted]
+    setup: [*unmount, *tree, *mounted]
     do:
       - cd /srv/union
       - type: rm -r MountPoint/{dir}
         done: {shell: {run: 'cd /srv/union/Branch-0 && [ -e .wh.{dir} -o -e {dir}/.wh..wh..opq ]'}}
       - look: ls -A Branch-0
-        # With the new directory it is too late.
+        # The whiteout is gone once the new directory exists.
         done: {seen: [&opaque {union: {made_opaque: {path: '/{dir}'}}}]}
       - mkdir MountPoint/{dir}
       - look: ls -A MountPoint/{dir} Branch-0/{dir}
     predict:
       - id: inside
+        hints: [1]
         options: [old, empty]
         is: empty
       - id: mark
+        hints: [2]
         options: [whiteout, opaque]
         is: opaque
         answer: {shell: 'cd /srv/union/Branch-0 && if [ -e .wh.{dir} ]; then echo whiteout; elif [ -e {dir}/.wh..wh..opq ]; then echo opaque; else exit 1; fi'}
@@ -256,15 +276,18 @@ steps:
     mistakes:
       - when: {shell: {run: 'cd /srv/union/Branch-0 && [ -e .wh.{dir} ] && [ -d {dir} ]'}}
         say: past-the-union
+        fix: rmdir /srv/union/Branch-0/{dir}
         at_once: true
         make:
           - shell: cd /srv/union && rm -r MountPoint/{dir} && mkdir Branch-0/{dir}
       - when: {file: {path: '/srv/union/Branch-0/.wh.{dir}'}}
         say: only-removed
+        fix: mkdir /srv/union/MountPoint/{dir}
         make:
           - shell: rm -r /srv/union/MountPoint/{dir}
       - when: {file: {path: '/srv/union/Branch-0/{dir}/.wh.one'}}
         say: only-emptied
+        fix: rm -r /srv/union/MountPoint/{dir}; mkdir /srv/union/MountPoint/{dir}
         make:
           - shell: rm /srv/union/MountPoint/{dir}/*
 
@@ -272,12 +295,13 @@ steps:
   - id: mod
     points: 10
     setup:
+      - *unmount
       - *tree
       - shell: touch /srv/union/Branch-1/.wh.{low}
       - *mounted
     do:
       - look: ls /srv/union/MountPoint
-        # Afterwards it is too late.
+        # This is pointless once the permission has changed.
         done: &changed-live
           seen: [{union: {branches: {because: '*remount*', branches: [{path: /srv/union/Branch-1, permission: ro+wh}]}}}]
           as: live
@@ -285,10 +309,12 @@ steps:
       - look: ls /srv/union/MountPoint
     predict:
       - id: before
+        hints: [1]
         options: ['yes', 'no']
         is: 'yes'
         after: {any: [{seen: [{typed: {output: '*{low}*'}}]}, *changed-live]}
       - id: after
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
         answer: {yes: {served: {at: /srv/union/MountPoint, path: '/{low}'}}}
@@ -299,21 +325,25 @@ steps:
     mistakes:
       - when: {all: [{union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-1=ro+wh]}}, {not: *changed-live}]}
         say: not-live
+        fix: mount -o remount,mod:/srv/union/Branch-1=ro /srv/union/MountPoint
         at_once: true
         make:
           - shell: cd /srv/union && umount MountPoint && mount -t aufs -o dirs=./Branch-0:./Branch-1=ro+wh:./Branch-2 none ./MountPoint
       - when: {union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-1=rw]}}
         say: made-writable
+        fix: mount -o remount,mod:/srv/union/Branch-1=ro /srv/union/MountPoint
         at_once: true
         make:
           - shell: mount -o remount,mod:/srv/union/Branch-1=rw /srv/union/MountPoint
       - when: {not: {union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-2=ro]}}}
         say: another-branch
+        fix: mount -o remount,mod:/srv/union/Branch-2=ro /srv/union/MountPoint
         at_once: true
         make:
           - shell: mount -o remount,mod:/srv/union/Branch-2=ro+wh /srv/union/MountPoint
       - when: {file: {path: '/srv/union/Branch-1/.wh.{low}', absent: true}}
         say: no-whiteout
+        fix: touch /srv/union/Branch-1/.wh.{low}
         at_once: true
         make:
           - shell: rm /srv/union/Branch-1/.wh.{low}
@@ -322,6 +352,7 @@ steps:
   - id: add-del
     points: 10
     setup:
+      - *unmount
       - *tree
       - *mounted
       - shell: cd /srv/union && mkdir -p Extra && echo 0 > Extra/{middle} && echo 0 > Extra/{own}
@@ -336,14 +367,17 @@ steps:
       - look: ls /srv/union/MountPoint
     predict:
       - id: middle
+        hints: [1]
         options: [Branch-0, Extra, Branch-1]
         is: Extra
         answer: {served: {at: /srv/union/MountPoint, path: '/{middle}'}}
       - id: own
+        hints: [1]
         options: [Branch-0, Extra, Branch-1]
         is: Branch-0
         answer: {served: {at: /srv/union/MountPoint, path: '/{own}'}}
       - id: disk
+        hints: [2]
         options: [there, gone]
         is: there
         answer: {shell: 'if [ -e /srv/union/Branch-2/{low} ]; then echo there; else echo gone; fi'}
@@ -356,33 +390,39 @@ steps:
     mistakes:
       - when: {file: {path: '/srv/union/Branch-2/{low}', absent: true}}
         say: deleted
+        restart: true
         at_once: true
         make:
           - shell: mount -o remount,add:1:/srv/union/Extra=ro,del:/srv/union/Branch-2 /srv/union/MountPoint; rm -r /srv/union/Branch-2
       - when: {all: [{union: {at: /srv/union/MountPoint, has: [/srv/union/Extra]}}, {not: *added-live}]}
         say: not-live
+        fix: mount -o remount,del:/srv/union/Extra /srv/union/MountPoint
         at_once: true
         make:
           - shell: cd /srv/union && umount MountPoint && mount -t aufs -o dirs=./Branch-0:./Extra:./Branch-1 none ./MountPoint
       - when: {union: {at: /srv/union/MountPoint, lacks: [/srv/union/Branch-1]}}
         say: wrong-branch
+        restart: true
         at_once: true
         make:
           - shell: mount -o remount,del:/srv/union/Branch-1 /srv/union/MountPoint
       - when: {all: [{union: {at: /srv/union/MountPoint, has: [/srv/union/Extra]}}, {not: {any: [*moved, *added]}}]}
         say: another-place
+        fix: mount -o remount,del:/srv/union/Extra /srv/union/MountPoint
         at_once: true
         make:
           - shell: mount -o remount,append:/srv/union/Extra=ro,del:/srv/union/Branch-2 /srv/union/MountPoint
       - when: *added
         say: still-three
+        fix: mount -o remount,del:/srv/union/Branch-2 /srv/union/MountPoint
         make:
           - shell: mount -o remount,add:1:/srv/union/Extra=ro /srv/union/MountPoint
 
   # Load balancing: round robin over the writable branches.
   - id: round-robin
     points: 5
-    setup: [*tree, *mounted]
+    volatile: true
+    setup: [*unmount, *tree, *mounted]
     do:
       - type: mount -o remount,mod:/srv/union/Branch-1=rw,create=rr /srv/union/MountPoint
         done: &in-turn {union: {at: /srv/union/MountPoint, branches: [/srv/union/Branch-0=rw, /srv/union/Branch-1=rw, /srv/union/Branch-2=ro], options: [create=rr]}}
@@ -390,6 +430,7 @@ steps:
       - look: ls /srv/union/Branch-0 /srv/union/Branch-1
     predict:
       - id: share
+        hints: [1, 2]
         options: ['0', '2', '3', '6']
         is: '3'
         answer: {shell: "cd /srv/union/Branch-1 && ls | grep -c '^{new}-'"}
@@ -405,15 +446,18 @@ steps:
     mistakes:
       - when: {any: [{union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-0=ro]}}, {union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-2=rw]}}]}
         say: other-branches
+        restart: true
         at_once: true
         make:
           - shell: mount -o remount,mod:/srv/union/Branch-2=rw,create=rr /srv/union/MountPoint
       - when: {not: *in-turn}
         say: no-turns
+        fix: mount -o remount,mod:/srv/union/Branch-1=rw,create=rr /srv/union/MountPoint
         make:
           - shell: mount -o remount,mod:/srv/union/Branch-1=rw /srv/union/MountPoint
       - when: {all: [*in-turn, {file: {path: '/srv/union/MountPoint/{new}-6'}}, {not: *balanced}]}
         say: made-before
+        fix: rm /srv/union/MountPoint/{new}-*; for i in 1 2 3 4 5 6; do echo $i > /srv/union/MountPoint/{new}-$i; done
         at_once: true
         make:
           - shell: |
@@ -424,11 +468,13 @@ steps:
   # Load balancing by free space, over two disks of different sizes.
   - id: most-free-space
     points: 5
+    volatile: true
     setup:
+      - *unmount
       - *tree
       - shell: |
           mkdir -p /srv/pool/disk1 /srv/pool/disk2 /srv/pool/all && cd /srv/pool
-          # The topmost would have it by default, so the roomiest is another.
+          # The larger disk is not on top, where the default policy would also put the file.
           mount -t tmpfs -o size=12m disk1 disk1 && mount -t tmpfs -o size=48m disk2 disk2
     do:
       - look: df -h /srv/pool/disk1 /srv/pool/disk2
@@ -438,13 +484,14 @@ steps:
       - look: ls /srv/pool/disk1 /srv/pool/disk2
     predict:
       - id: lands
+        hints: [1, 2]
         options: [disk1, disk2]
         is: disk2
         answer: {served: {at: /srv/pool/all, path: '/{new}'}}
     checks:
       - *pool
       - file: {path: '/srv/pool/all/{new}'}
-      # Where there was no choice, room decided nothing.
+      # The policy decides only if both disks are writable.
       - &by-room
         seen:
           - union: {branches: {at: /srv/pool/all, branches: [{path: /srv/pool/disk1, permission: rw}, {path: /srv/pool/disk2, permission: rw}]}}
@@ -453,46 +500,52 @@ steps:
     mistakes:
       - when: {all: [{union: {at: /srv/pool/all}}, {not: *both}]}
         say: one-writable
+        fix: umount /srv/pool/all
         at_once: true
         make:
           - shell: cd /srv/pool && mount -t aufs -o dirs=./disk2:./disk1,create=mfs none ./all && echo {n0} > all/{new}
       - when: {all: [*both, {not: *mfs}]}
         say: no-policy
+        fix: umount /srv/pool/all
         at_once: true
         make:
           - shell: cd /srv/pool && mount -t aufs -o dirs=./disk1=rw:./disk2=rw none ./all && echo {n0} > all/{new}
       - when: {all: [*pool, {file: {path: '/srv/pool/all/{new}'}}, {not: *by-room}]}
         say: made-before
+        fix: rm /srv/pool/all/{new}; echo {n0} > /srv/pool/all/{new}
         at_once: true
         make:
           - shell: |
               cd /srv/pool && mount -t aufs -o dirs=./disk2:./disk1,create=mfs none ./all && echo {n0} > all/{new}
               mount -t aufs -o dirs=./disk1=rw:./disk2=rw,create=mfs none ./all
 
-  # ro against rr: who notices that a branch was changed behind the union's back.
+  # Direct changes are noticed in an ro branch, but not in an rr branch.
   - id: real-read-only
     points: 5
     setup:
+      - *unmount
       - *tree
       - shell: echo {n1} > /srv/union/Branch-2/{new}
     do:
       - cd /srv/union
       - type: mount -t aufs -o dirs=./Branch-0:./Branch-1=ro:./Branch-2=rr none ./MountPoint
         done: &rr {union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-1=ro, /srv/union/Branch-2=rr]}}
-      # In one line, for what it has read it remembers only until the lab is left.
+      # This is one line because the union's cache is lost when the student leaves the lab.
       - cat MountPoint/{middle} MountPoint/{new}; sed -i 's/.*/{n2}/' Branch-1/{middle} Branch-2/{new}; cat MountPoint/{middle} MountPoint/{new}
     predict:
       - id: ro
+        hints: [1]
         options: [old, new]
         is: new
         answer: {shell: 'case "$(cat /srv/union/MountPoint/{middle})" in {n1}) echo old;; *) echo new;; esac'}
       - id: rr
+        hints: [2]
         options: [old, new]
         is: old
         answer: {shell: 'cd /srv/union; if [ "$(cat Branch-2/{new})" = {n1} ] || ! cmp -s Branch-2/{new} MountPoint/{new}; then echo old; else echo new; fi'}
     checks:
       - *rr
-      # A look through the union is remembered, so none comes before the student's own.
+      # A read fills the cache, so the check reads only after the student has changed the file.
       - shell: {run: 'cd /srv/union && [ "$(cat Branch-1/{middle})" != {n1} ] && cmp Branch-1/{middle} MountPoint/{middle}'}
         as: noticed
       - shell: {run: 'cd /srv/union && [ "$(cat Branch-2/{new})" != {n1} ] && ! cmp -s Branch-2/{new} MountPoint/{new}'}
@@ -500,11 +553,13 @@ steps:
     mistakes:
       - when: {union: {at: /srv/union/MountPoint, has: [/srv/union/Branch-2=ro]}}
         say: not-rr
+        restart: true
         at_once: true
         make:
           - shell: cd /srv/union && mount -t aufs -o dirs=./Branch-0:./Branch-1=ro:./Branch-2=ro none ./MountPoint
       - when: {shell: {run: 'cd /srv/union/Branch-0 && [ -e {middle} -o -e {new} ]'}}
         say: through-the-union
+        restart: true
         at_once: true
         make:
           - &mount-rr
@@ -512,6 +567,7 @@ steps:
           - shell: cd /srv/union && cat MountPoint/{new} && echo {n2} > Branch-2/{new} && echo {n2} > MountPoint/{new}
       - when: {shell: {run: 'cd /srv/union && [ "$(cat Branch-2/{new})" != {n1} ] && cmp -s Branch-2/{new} MountPoint/{new}'}}
         say: not-read-before
+        fix: cat /srv/union/MountPoint/{new}; sed -i 's/.*/{n0}/' /srv/union/Branch-2/{new}
         at_once: true
         make:
           - *mount-rr

@@ -11,21 +11,17 @@ vars:
   n: {from: 100, to: 499}
 
 steps:
-  # The volume is mounted in the world; a container does not see it.
+  # The volume is mounted on the host, where a container cannot see it.
   - id: container
     points: 10
     setup:
       - &wipe
-        shell: |
-          [ ! -e /var/lib/lxc/web/config ] || lxc-stop -k -n web > /dev/null 2>&1
-          for m in /mnt/gv0 /mnt /srv; do while umount $m 2>/dev/null || umount -l $m 2>/dev/null; do :; done; done
-          rm -rf --one-file-system /var/lib/lxc/web /mnt/gv0 /srv/{other}
-          lab start server1 server2 server3
-          fourth=/run/terrarium/world/servers/server4; [ ! -e $fourth ] || lab start server4
-          for s in server1 server2 server3; do lab on $s systemctl start glusterd; done
-          for v in $(gluster volume list); do gluster --mode=script volume stop $v force; gluster --mode=script volume delete $v; done > /dev/null 2>&1
-          [ ! -e $fourth ] || { gluster --mode=script peer detach server4; lab kill server4; rm -rf $fourth; } > /dev/null 2>&1
-          for s in server1 server2 server3; do lab on $s rm -rf /data/brick1/gv0; done
+        reset:
+          containers: [web]
+          unmount: [/mnt/gv0, /mnt, /srv]
+          volumes: true
+          empty: [/data/brick1]
+          remove: [/mnt/gv0, '/srv/{other}']
       - &volume
         shell: |
           gluster peer probe server2 && gluster peer probe server3 &&
@@ -33,15 +29,16 @@ steps:
           gluster volume start gv0 && mkdir -p /mnt/gv0
     do:
       - type: mount -t glusterfs server1:/gv0 /mnt/gv0
-        done: &mounted {shell: {run: "grep -q ' /mnt/gv0 fuse.glusterfs ' /proc/mounts"}, as: mounted}
+        done: &mounted {mount: {at: /mnt/gv0, type: fuse.glusterfs}, as: mounted}
       - {type: 'echo {n} > /mnt/gv0/{note}', done: &written {file: {path: '/mnt/gv0/{note}'}}}
       - {type: lxc-create -t debian -n web, done: {file: {path: /var/lib/lxc/web/config}}}
-      - {type: lxc-start -n web, done: &running {process: {who: 'container:web', is: up}}}
+      - {type: lxc-start -n web, done: &running {container: {name: web, is: running}}}
       - look: lxc-attach -n web -- cat /mnt/gv0/{note}
         fails: true
         done: {seen: [{who: 'container:web', container: {attached: {}}}]}
     predict:
       - id: sees
+        hints: [1, 2]
         options: ['yes', 'no']
         is: 'no'
         answer: {yes: {shell: {run: 'lxc-attach -n web -- cat /mnt/gv0/{note}'}}}
@@ -54,13 +51,15 @@ steps:
           - not: &own-file {file: {path: '/var/lib/lxc/web/rootfs/mnt/gv0/{note}'}}
         as: apart
     mistakes:
-      - when: {shell: {run: "grep -q ' /mnt fuse.glusterfs ' /proc/mounts"}}
+      - when: {mount: {at: /mnt, type: fuse.glusterfs}}
         say: one-too-high
+        fix: cd; umount /mnt
         at_once: true
         make:
           - shell: mount -t glusterfs server1:/gv0 /mnt
       - when: *own-file
         say: own-file
+        fix: lxc-attach -n web -- rm -r /mnt/gv0
         at_once: true
         make:
           - shell: mount -t glusterfs server1:/gv0 /mnt/gv0 && echo {n} > /mnt/gv0/{note}
@@ -71,6 +70,7 @@ steps:
             - file: {path: '/mnt/gv0/{note}'}
             - not: *mounted
         say: not-mounted
+        fix: mount -t glusterfs server1:/gv0 /mnt/gv0
         make:
           - shell: echo {n} > /mnt/gv0/{note}
       - when:
@@ -78,6 +78,7 @@ steps:
             - file: {path: /var/lib/lxc/web, absent: true}
             - seen: [{container: {created: {}}}]
         say: other-name
+        fix: lxc-create -t debian -n web
         at_once: true
         make:
           - shell: lxc-create -t debian -n www
@@ -86,6 +87,7 @@ steps:
             - file: {path: /var/lib/lxc/web/config}
             - not: *running
         say: not-started
+        fix: lxc-start -n web
         make:
           - shell: mount -t glusterfs server1:/gv0 /mnt/gv0 && echo {n} > /mnt/gv0/{note}
           - shell: lxc-create -t debian -n web
@@ -104,8 +106,8 @@ steps:
       - type: echo 'lxc.mount.entry = /mnt/gv0 shared none bind,create=dir 0 0' >> /var/lib/lxc/web/config
         done:
           any:
-            - shell: {run: "grep '^lxc.mount.entry *= */mnt/gv0/*  *shared/*  *none  *[^ ]*bind[^ ]*create=dir' /var/lib/lxc/web/config"}
-            - &volume-inside {shell: {run: "lxc-attach -n web -- grep -q ' /shared fuse.glusterfs ' /proc/mounts"}, as: inside}
+            - container: {name: web, config: {lxc.mount.entry: '*/mnt/gv0 shared none *bind*create=dir*'}}
+            - &volume-inside {mount: {in: web, at: /shared, type: fuse.glusterfs}, as: inside}
       - type: lxc-stop -n web; lxc-start -n web
         done: *volume-inside
       - type: lxc-attach -n web -- sh -c 'hostname > /shared/{other}'
@@ -118,10 +120,11 @@ steps:
               any:
                 - seen: [{who: 'container:web', container: {attached: {command: ['*{other}*']}}}]
                 - seen: [{typed: {folder: '*web:*', line: '*{other}*'}}]
-                # Other shells do not tell what is typed in them, but it is on the screen, behind their prompt.
+                # Other shells do not report their commands, but these appear in the output after a
+                # prompt.
                 - seen: [{typed: {line: '*lxc-attach*', output: '*# *{other}*'}}]
           as: everywhere
-      - look: for s in server1 server2 server3; do echo $s; lab on $s ls /data/brick1/gv0; done
+      - look: for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done
       - look: lxc-attach -n web -- df -T /shared
         done: {seen: [{typed: {status: 0, output: '*/shared*'}}]}
     predict:
@@ -139,18 +142,21 @@ steps:
       # `>` instead of `>>`.
       - when: {shell: {run: 'grep -q ^lxc.rootfs.path /var/lib/lxc/web/config', status: 1}}
         say: overwritten
+        restart: true
         at_once: true
         make:
           - shell: echo 'lxc.mount.entry = /mnt/gv0 shared none bind,create=dir 0 0' > /var/lib/lxc/web/config
       - when: {process: {who: 'mount:/mnt/gv0', is: down}}
         say: not-mounted
+        fix: cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         at_once: true
         make:
           - shell: umount /mnt/gv0
-      # The folder in the container is the very folder of the brick.
+      # /shared in the container is the brick directory itself.
       - when: &is-the-brick
           shell: {run: '[ "$(lxc-attach -n web -- stat -c %d:%i /shared)" = "$(stat -c %d:%i /data/brick1/gv0)" ]'}
         say: bound-the-brick
+        restart: true
         make:
           - &bind-brick
             shell: |
@@ -159,8 +165,9 @@ steps:
           - &write-other
             shell: lxc-attach -n web -- sh -c 'hostname > /shared/{other}'
       - when:
-          shell: {run: "lxc-attach -n web -- grep ' /shared ' /proc/mounts | grep -qv fuse.glusterfs"}
+          all: [{mount: {in: web, at: /shared}}, {not: *volume-inside}]
         say: bound-the-empty-folder
+        fix: lxc-stop -n web; lxc-start -n web
         make:
           - shell: umount /mnt/gv0
           - &bind
@@ -174,6 +181,7 @@ steps:
             - process: {who: 'container:web', is: down}
             - shell: {run: "grep lxc.mount.entry /var/lib/lxc/web/config | grep -v '^lxc.mount.entry *= */mnt/gv0/*  *shared/*  *none  *[^ ]*bind[^ ]*create=dir'"}
         say: wrong-line
+        fix: sed -i /lxc.mount.entry/d /var/lib/lxc/web/config
         at_once: true
         make:
           - shell: |
@@ -181,10 +189,11 @@ steps:
               lxc-stop -k -n web; lxc-start -n web || true
       - when:
           all:
-            - shell: {run: "grep -q '^ *lxc.mount.entry.* shared' /var/lib/lxc/web/config"}
+            - container: {name: web, config: {lxc.mount.entry: '* shared*'}}
             - *running
-            - shell: {run: "lxc-attach -n web -- grep -q ' /shared ' /proc/mounts", status: 1}
+            - not: {mount: {in: web, at: /shared}}
         say: not-restarted
+        fix: lxc-stop -n web; lxc-start -n web
         make:
           - shell: echo 'lxc.mount.entry = /mnt/gv0 shared none bind,create=dir 0 0' >> /var/lib/lxc/web/config
       - when: {all: [{file: {path: '/var/lib/lxc/web/rootfs/shared/{other}'}}, {not: *written-inside}]}
@@ -194,40 +203,45 @@ steps:
       - &from-outside
         when: {all: [{file: {path: '/data/brick1/gv0/{other}'}}, {not: *by-itself}]}
         say: from-outside
+        fix: lxc-attach -n web -- sh -c 'hostname > /shared/{other}'
         at_once: true
         make:
           - shell: echo web > /mnt/gv0/{other}
 
-  # The wrong way, on purpose: a brick's folder in the container.
+  # A deliberate mistake: a brick is bound into the container.
   - id: brick
     points: 10
     setup: [*wipe, *volume, *mount, *web, *bind-brick]
     do:
       - look: tail -n 1 /var/lib/lxc/web/config
       - lxc-attach -n web -- sh -c 'hostname > /shared/{other}'
-      - look: for s in server1 server2 server3; do echo $s; lab on $s ls /data/brick1/gv0; done
+      - look: for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done
       - look: gluster volume heal gv0 info | grep entries
       - look: lxc-attach -n web -- df -T /shared
         done: {seen: [{typed: {status: 0, output: '*/shared*'}}]}
     predict:
       - id: copies
+        hints: [1]
         options: ['0', '1', '3']
         is: '1'
-        # Who has not looked yet predicts.
-        after: {seen: [{typed: {line: '*lab on*/data/brick1/gv0*'}}]}
+        # It remains a prediction until the student has looked at the bricks.
+        after:
+          any:
+            - seen: [{typed: {line: '*ssh*/data/brick1/gv0*'}}]
+            - seen: [{typed: {line: '*lab on*/data/brick1/gv0*'}}]
         answer:
           shell: |
             c=$(for s in server1 server2 server3; do lab on $s cat /data/brick1/gv0/{other} 2> /dev/null; done | grep -c '^web$')
             [ $c != 0 ] && echo $c
       - id: knows
+        hints: [2]
         options: ['yes', 'no']
         is: 'no'
         after:
-          seen: [{typed: {line: '*gluster volume heal gv0 *'}}]
-        answer:
-          shell: |
-            [ -e /data/brick1/gv0/{other} ] || exit 1
-            if [ $(gluster volume heal gv0 statistics heal-count | grep -c '^Number of entries: 0$') = 3 ]; then echo no; else echo yes; fi
+          all:
+            - seen: [{typed: {line: '*gluster volume heal gv0 *'}}]
+            - *by-itself
+        answer: {yes: {volume: {name: gv0, pending: true}}}
     checks:
       - all:
           - *by-itself
@@ -235,40 +249,44 @@ steps:
         as: works
       - all:
           - file: {path: '/data/brick1/gv0/{other}', on: server1, equal: web}
-          # Who looks through the volume leaves empty files there.
+          # A lookup through the volume leaves empty files on the other bricks.
           - not: {file: {path: '/data/brick1/gv0/{other}', on: server2, equal: web}}
           - not: {file: {path: '/data/brick1/gv0/{other}', on: server3, equal: web}}
-          - &wrong-line {shell: {run: "grep -q '^lxc.mount.entry *= */data/brick1/gv0' /var/lib/lxc/web/config"}}
+          - &wrong-line {container: {name: web, config: {lxc.mount.entry: '*/data/brick1/gv0 *'}}}
         as: one-brick
       - &zero
-        shell: {run: "[ $(gluster volume heal gv0 statistics heal-count | grep -c '^Number of entries: 0$') = 3 ]"}
+        volume: {name: gv0, online: 3, pending: false}
         as: zero
     mistakes:
       - when: {not: *wrong-line}
         say: mended
+        restart: true
         at_once: true
         make:
           - shell: sed -i 's#= /data/brick1/gv0#= /mnt/gv0#' /var/lib/lxc/web/config; lxc-stop -k -n web; lxc-start -n web
           - *write-other
-      # Who writes past the volume leaves no times of a client.
+      # Only files written through a client have this attribute.
       - when: {shell: {run: 'getfattr -n trusted.glusterfs.mdata /data/brick1/gv0/{other}'}}
         say: through-the-volume
+        restart: true
         at_once: true
         make:
           - shell: lxc-attach -n web -- hostname > /mnt/gv0/{other}
-      # A look through the volume finds the file on one brick, and begins to heal the others.
+      # A lookup through the volume finds the file on one brick and starts to heal the others.
       - when:
           all:
             - file: {path: '/data/brick1/gv0/{other}', on: server1, equal: web}
             - file: {path: '/data/brick1/gv0/{other}', on: server2}
             - any: [{not: *zero}, {file: {path: '/data/brick1/gv0/{other}', on: server2, equal: web}}]
         say: looked-for
+        restart: true
         at_once: true
         make:
           - *write-other
           - shell: ls -l /mnt/gv0 && cat /mnt/gv0/{other}
       - when: {all: [{file: {path: '/data/brick1/gv0/{other}'}}, {not: *by-itself}]}
         say: from-outside
+        fix: lxc-attach -n web -- sh -c 'hostname > /shared/{other}'
         at_once: true
         make:
           - shell: echo web > /data/brick1/gv0/{other}
@@ -276,14 +294,21 @@ steps:
   # Mounted inside the container: the client runs there, over the container's own network.
   - id: inside
     points: 15
-    setup: [*wipe, *volume, *mount, *web]
+    setup:
+      - *wipe
+      - *volume
+      - *mount
+      - shell: |
+          lxc-create -t debian -n web &&
+          sed -i -e '/^lxc.net.0.link/d' -e 's/^lxc.net.0.type.*/lxc.net.0.type = empty/' /var/lib/lxc/web/config &&
+          lxc-start -n web
     do:
       - type: sed -i 's/^lxc.net.0.type.*/lxc.net.0.type = veth\nlxc.net.0.link = lxcbr0/' /var/lib/lxc/web/config
         done:
           any:
-            - shell: {run: 'grep -q "^lxc.net.0.type *= *veth" /var/lib/lxc/web/config && grep "^lxc.net.0.link *= *lxcbr0" /var/lib/lxc/web/config'}
-            # Whatever network it has: the volume is there.
-            - &srv-inside {shell: {run: "lxc-attach -n web -- grep -q ' /srv fuse.glusterfs ' /proc/mounts"}, as: inside}
+            - container: {name: web, config: {lxc.net.0.type: veth, lxc.net.0.link: lxcbr0}}
+            # Any network counts, if the volume is mounted.
+            - &srv-inside {mount: {in: web, at: /srv, type: fuse.glusterfs}, as: inside}
       - type: lxc-stop -n web; lxc-start -n web
         done: {any: [{shell: {run: "lxc-attach -n web -- grep -q eth0 /proc/net/route"}}, *srv-inside]}
       - type: lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv
@@ -292,11 +317,13 @@ steps:
       - look: lxc-attach -n web -- ps
     predict:
       - id: world
+        hints: [1]
         options: ['yes', 'no']
         is: 'no'
-        # The container's mounts are its own, whatever the world has there.
+        # The container has its own mount table, whatever the host has on /srv.
         answer: {shell: "lxc-attach -n web -- grep -q ' /srv fuse.glusterfs ' /proc/mounts && echo no"}
       - id: client
+        hints: [2]
         options: [container, world]
         is: container
         answer:
@@ -312,19 +339,26 @@ steps:
     mistakes:
       - when:
           all:
-            - shell: {run: "lxc-attach -n web -- grep -q ' /srv fuse.glusterfs ' /proc/mounts"}
+            - mount: {in: web, at: /srv, type: fuse.glusterfs}
             - not: *client-inside
         say: bound-instead
+        restart: true
         make:
           - shell: |
               echo 'lxc.mount.entry = /mnt/gv0 srv none bind 0 0' >> /var/lib/lxc/web/config
               lxc-stop -k -n web && lxc-start -n web && lxc-attach -n web -- sh -c 'hostname > /srv/{other}'
       - when: {file: {path: '/srv/{other}'}}
         say: written-outside
+        fix: lxc-attach -n web -- sh -c 'hostname > /srv/{other}'
         at_once: true
         make:
           - shell: lxc-attach -n web -- hostname > /srv/{other}
-      - *from-outside
+      - when: {all: [{file: {path: '/data/brick1/gv0/{other}'}}, {not: *by-itself}]}
+        say: from-outside
+        fix: lxc-attach -n web -- sh -c 'hostname > /srv/{other}'
+        at_once: true
+        make:
+          - shell: echo web > /mnt/gv0/{other}
       - when:
           all:
             - *running
@@ -336,9 +370,10 @@ steps:
       - when:
           all:
             - *running
-            - shell: {run: "lxc-attach -n web -- grep -q ' /srv fuse.glusterfs ' /proc/mounts", status: 1}
+            - not: {mount: {in: web, at: /srv, type: fuse.glusterfs}}
             - file: {path: '/var/lib/lxc/web/rootfs/srv/{other}'}
         say: in-its-own-rootfs
+        fix: lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv
         make:
           - &network
             shell: |
@@ -355,9 +390,10 @@ steps:
         done: {process: {who: '{victim}:/data/brick1/gv0', is: down}}
       - look: lxc-attach -n web -- cat /shared/{note}
       - lxc-attach -n web -- sh -c 'hostname > /shared/{other}'
-      - look: lab on {victim} ls /data/brick1/gv0
+      - look: ssh {victim} ls /data/brick1/gv0
     predict:
       - id: works
+        hints: [2]
         options: [both, read, none]
         is: both
     checks:
@@ -371,6 +407,7 @@ steps:
     mistakes:
       - when: {process: {who: '{victim}', is: down}}
         say: whole-server
+        fix: lab start {victim}
         at_once: true
         make: ['kill {victim}']
       - when:
@@ -385,10 +422,12 @@ steps:
             - not: *up1
             - not: {any: [*up2, *up3]}
         say: wrong-brick
+        fix: lab start server1 server2 server3; gluster volume start gv0 force
         at_once: true
         make: ['kill server1:/data/brick1/gv0']
       - when: {process: {who: 'mount:/mnt/gv0', is: down}}
         say: killed-the-client
+        restart: true
         make:
           - shell: lab kill mount:/mnt/gv0
       - when:
@@ -396,6 +435,7 @@ steps:
             - process: {who: '{victim}/glusterd', is: down}
             - process: {who: '{victim}:/data/brick1/gv0', is: up}
         say: only-the-manager
+        fix: lab kill {victim}:/data/brick1/gv0
         make:
           - shell: lab on {victim} systemctl stop glusterd
           - *write-other
@@ -405,13 +445,14 @@ steps:
             - *running
             - not: *missed
         say: nothing-written
+        fix: lxc-attach -n web -- sh -c 'hostname > /shared/{other}'
         make:
           - *write-other
           - wait: {file: {path: '/data/brick1/gv0/{other}', on: '{victim}'}, within: 10s}
           - shell: "lab kill '{victim}:/data/brick1/gv0'"
       - *from-outside
 
-  # The brick comes back and is healed, to zero; the container never stopped.
+  # The brick returns and is healed while the container keeps running.
   - id: heal
     points: 20
     ready:
@@ -433,9 +474,10 @@ steps:
       - {type: gluster volume start gv0 force, done: {process: {who: '{victim}:/data/brick1/gv0', is: up}}}
       - look: gluster volume heal gv0 info | grep entries
         after: &healed {seen: [{volume: {healed: {volume: gv0, path: '/{other}', kind: data}}}], as: healed}
-      - look: lab on {victim} cat /data/brick1/gv0/{other}
+      - look: ssh {victim} cat /data/brick1/gv0/{other}
     predict:
       - id: restart
+        hints: [1]
         options: [nothing, remount, container]
         is: nothing
     checks:
@@ -449,6 +491,7 @@ steps:
             - process: {who: '{victim}:/data/brick1/gv0', is: down}
             - file: {path: '/data/brick1/gv0/{other}', on: '{victim}'}
         say: copied-by-hand
+        restart: true
         at_once: true
         make:
           - shell: lab on {victim} sh -c 'echo web > /data/brick1/gv0/{other}'
@@ -457,11 +500,12 @@ steps:
             - process: {who: 'mount:/mnt/gv0', is: up}
             - file: {path: '/mnt/gv0/{other}', absent: true}
         say: deleted
+        restart: true
         at_once: true
         make:
           - shell: rm /mnt/gv0/{other}
 
-  # The client in the world dies: the bound mount dies with it, the one inside does not.
+  # The host's client dies. The bind mount fails, but the container's own mount does not.
   - id: client
     points: 10
     setup:
@@ -482,17 +526,19 @@ steps:
         done:
           any:
             - seen: [{typed: {line: '*/srv/{note}*', output: '*{n}*'}}]
-            - shell: {run: "lxc-attach -n web -- grep -q ' /srv fuse.glusterfs ' /proc/mounts", status: 1}
+            - not: {mount: {in: web, at: /srv, type: fuse.glusterfs}}
       - type: cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         done: {all: [*killed, {process: {who: 'mount:/mnt/gv0', is: up}}]}
       - lxc-stop -n web; lxc-start -n web
       - look: lxc-attach -n web -- cat /shared/{note}
     predict:
       - id: bound
+        hints: [1]
         options: ['0', '1']
         is: '1'
         after: *killed
       - id: inner
+        hints: [1]
         options: ['0', '1']
         is: '0'
         after: *killed
@@ -502,26 +548,30 @@ steps:
       - shell: {run: '[ "$(lxc-attach -n web -- cat /shared/./{note})" = {n} ]'}
         as: again
     mistakes:
-      # The container holds what was mounted when it started, and that lives on in it.
+      # The container keeps the mount that it started with.
       - when: {shell: {run: 'inner=$(lxc-attach -n web -- stat -c %d /shared) && [ $inner != "$(stat -c %d /mnt/gv0)" ]'}}
         say: unmounted-before
+        restart: true
         at_once: true
         make:
           - shell: umount /mnt/gv0 && mount -t glusterfs server1:/gv0 /mnt/gv0
-      # A restart ends what the container mounted itself; who knows what it did needs it no more.
+      # A restart removes the container's own mount. That matters only until the question is
+      # answered.
       - when:
           all:
             - *running
             - *bricks-up
             - not: {predicted: inner}
-            - shell: {run: "lxc-attach -n web -- grep -q ' /srv fuse.glusterfs ' /proc/mounts", status: 1}
+            - not: {mount: {in: web, at: /srv, type: fuse.glusterfs}}
         say: own-mount-gone
+        fix: lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv
         make:
           - &kill-client
             shell: lab kill mount:/mnt/gv0
           - shell: lxc-stop -k -n web; lxc-start -n web
       - when: {shell: {run: '! LC_ALL=C lxc-attach -n web -- ls /srv', contains: Transport endpoint is not connected}}
         say: own-client-dead
+        fix: lxc-attach -n web -- sh -c 'umount /srv; mount -t glusterfs server1:/gv0 /srv'
         at_once: true
         make:
           - shell: pkill -9 -f 'gv0 /srv$'
@@ -530,11 +580,13 @@ steps:
             - process: {who: 'mount:/mnt/gv0', is: up}
             - shell: {run: '! LC_ALL=C lxc-attach -n web -- ls /shared', contains: Transport endpoint is not connected}
         say: still-the-dead-one
+        fix: lxc-stop -n web; lxc-start -n web
         make:
           - *kill-client
           - wait: {process: {who: 'mount:/mnt/gv0', is: down}, within: 10s}
           - shell: umount /mnt/gv0 && mount -t glusterfs server1:/gv0 /mnt/gv0
       - when: {process: {who: 'mount:/mnt/gv0', is: down}}
         say: still-dead
+        fix: cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0
         make:
           - *kill-client

@@ -1,348 +1,299 @@
 title: 把分布式文件系统挂载到 LXC 容器里
 asks: 安装配置 GlusterFS，启动容错机制，将配置好的分布式文件系统挂载到 LXC 容器里
 about: |
-  三台服务器上有一个三副本的卷，还有一个要把数据存进卷里的容器。卷进容器的路有两条：在外面挂载好，再**绑定**进容器；或者容器**自己挂载**。
-  还有一条岔路，许多人的作业走错了却没有发现：绑进去的是一块 *brick*，不是卷。
-  然后，趁容器还在运行，杀掉一块 brick，再让它回来，直到待修复的条目归零。
+  要让容器把数据保存在 GlusterFS 的复制卷上，有两种做法：在宿主机（server1）上挂载卷，再**绑定**进容器；或者由容器**自己挂载**。这两种你都会尝试，还会看到一个常见错误：绑定的不是卷，而是 **brick**（某台服务器上的存储目录）。随后，你将在容器运行期间杀掉一个 brick，并观察它的修复过程。
 
-  存储池和卷 gv0 已经建好；怎么建的，见实验《GlusterFS：容错》。
+  存储池和卷 gv0 已经建好，创建方法见实验《GlusterFS：容错》。
 
 steps:
   container:
-    title: 容器看不见它
+    title: 容器有自己的挂载表
     goal: |
-      在外面把卷 gv0 挂载到 `/mnt/gv0`，在那里新建文件 `{note}`，再创建一个名叫 `web` 的容器，启动它，看它找不找得到那个文件。
+      把卷 gv0 挂载到 `/mnt/gv0`，在其中创建文件 `{note}`。然后创建并启动名为 `web` 的容器，看它能否找到这个文件。
+
+      gv0 在三台服务器上各保存一份文件副本，存放副本的目录称为 **brick**。
     do:
       - 挂载卷。
-      - 写一个文件。
+      - 写入文件。
       - 创建容器。
-      - 启动它。
-      - 从里面读这个文件。
+      - 启动容器。
+      - 尝试在容器中读取该文件。
     hints:
-      - 容器有自己的根目录，也有自己的挂载表。
-      - '`lxc-attach -n web -- cat /proc/mounts` 就是容器的那张挂载表。'
-    debrief: |
-      容器的 `/` 是 `/var/lib/lxc/web/rootfs`，它的**挂载命名空间**（mount namespace）里是自己的一张挂载表。
-      外面挂载的东西不在里面，除非容器的配置里写明。（这也是好事：不是它的，它也够不着。）
+      - 容器有自己的根目录和挂载表。
+      - '`lxc-attach -n web -- cat /proc/mounts` 显示容器的挂载表。'
+    debrief: 容器的 `/` 是 `/var/lib/lxc/web/rootfs`，**挂载命名空间**（mount namespace）使它拥有独立的挂载表。除非在容器的配置中添加，否则宿主机上的挂载不会出现在其中。这是容器隔离机制的一部分。
     says:
-      mounted: /mnt/gv0 上挂载的是卷（fuse.glusterfs）。
-      mounted-saw: /mnt/gv0 上没有挂载卷。
+      mounted: 卷已挂载到 /mnt/gv0（fuse.glusterfs）。
+      mounted-saw: 卷还没有挂载到 /mnt/gv0。
       mounted-look: '`mount`'
-      one-too-high: 卷挂在了 /mnt 上，高了一层，把 /mnt/gv0 挡住了。先卸下来：`cd; umount /mnt`
-      not-mounted: |
-        `{note}` 有了，可是 /mnt/gv0 上没有挂载卷：文件只在本机的一个普通目录里，哪块 brick 上都没有。
-        先挂载，再写一遍：`mount -t glusterfs server1:/gv0 /mnt/gv0`
-      apart: 已经从容器里面看过，容器也没有自己的 /mnt/gv0/{note}。
-      apart-saw: 还没有从容器里面看过。
+      one-too-high: 你把卷挂载到了 /mnt 而不是 /mnt/gv0，后者因此被遮住了。请先卸载。
+      not-mounted: 卷没有挂载到 /mnt/gv0，所以 `{note}` 在普通目录中，不在任何 brick 上。请先挂载卷，再重新写入。
+      apart: 你已在容器中执行过命令，且容器中没有自己的 /mnt/gv0/{note}。
+      apart-saw: 你还没有在容器中查看过。
       apart-look: '`lxc-attach -n web -- cat /mnt/gv0/{note}`'
-      own-file: |
-        容器里有一个它自己的 /mnt/gv0/{note}，是你在里面建的：它在 /var/lib/lxc/web/rootfs 里，不在卷上。
-        如果还在容器里，先 `exit` 出来，再删掉你建的目录：`lxc-attach -n web -- rm -r /mnt/gv0`
-      other-name: 你创建的容器是别的名字。这个实验的每一步用的都是 `web`：`lxc-create -t debian -n web`
-      not-started: 容器建好了，还没有运行：`lxc-start -n web`
+      own-file: 你在容器里创建了 /mnt/gv0/{note}。它位于 /var/lib/lxc/web/rootfs 中，而不在卷上。如果你还在容器里，请先用 `exit` 退出，再删除这个目录。
+      other-name: 你创建的容器名字不对，本实验各步骤都使用 `web`。
+      not-started: 容器已创建，但没有运行。
     predict:
       sees:
-        ask: 容器看得到 /mnt/gv0/{note} 这个文件吗？
-        options: {'yes': 看得到, 'no': 看不到}
-        because: 容器有自己的根目录和自己的挂载表，这个卷是在外面挂载的。
+        ask: 容器能看到文件 /mnt/gv0/{note} 吗？
+        options:
+          'yes': 能
+          'no': 不能
+        because: 容器有自己的根目录和挂载表，而这个挂载是在宿主机上进行的。
 
   bind:
     title: 把卷绑定进容器
     goal: |
-      把卷的挂载绑定到容器 `web` 的 `/shared`，**在容器里**把它的主机名写进那里的文件 `{other}`，再到各块 brick 上找这个文件。
+      **绑定挂载**（bind mount）可以让一个目录同时出现在另一个位置。请把卷绑定到容器 `web` 的 `/shared`，然后**在容器中**把它的主机名写入 `/shared/{other}`，再到各 brick 上查找这个文件。
 
-      在容器的配置里加一行就行；目标是容器里面的路径，前面不写 `/`。
+      只需在容器的配置中加一行，其中的目标路径不写开头的 `/`。
     do:
-      - 加上这一行。
-      - 重新启动，因为配置是启动时读的。
-      - 在容器里写。（进到容器里去写的，写完 `exit` 出来。）
-      - 看三块 brick 里有什么。
-      - 容器在那里看到的到底是什么？
+      - 在配置中添加一行。
+      - 重启容器，使配置生效。
+      - 在容器中写入。如果进入了容器的 shell，请用 `exit` 退出。
+      - 查看三个 brick。
+      - 查看容器看到的文件系统类型。
     hints:
-      - 配置是在容器启动的时候读的。
-      - 第一个字段是**卷**在外面的挂载点，不是 brick 所在的目录。
+      - LXC 只在容器启动时读取配置。
+      - 第一个字段是**卷**在宿主机上的挂载点，而不是 brick 的路径。
     debrief: |
-      容器写的东西走的还是那条路：VFS → FUSE → 外面的客户端进程 → 三块 brick。
-      容器不知道有什么服务器、什么副本，它只有一个目录。
+      容器的写入走的仍是原来的路径：VFS → FUSE → 宿主机上的客户端进程 → 三个 brick。容器看到的只是一个目录，并不知道服务器和副本的存在。
 
-      「文件在那里」不算证明。证明是：容器里那条路径的**文件系统类型**是 `fuse.glusterfs`，而且文件在**每一块** brick 上。
+      仅仅看到文件存在还不能说明问题。真正的证据是：容器中的**文件系统类型**为 `fuse.glusterfs`，并且**每个** brick 上都有这个文件。
     says:
-      inside: 容器里的 /shared 是卷（fuse.glusterfs）。
-      inside-saw: 还不是，或者容器没有运行。
+      inside: 容器中的 /shared 是卷（fuse.glusterfs）。
+      inside-saw: 那里没有挂载卷，或者容器没有运行。
       inside-look: '`lxc-attach -n web -- df -T /shared`'
-      everywhere: 容器把主机名 `web` 写进了 {other}，三块 brick 上都有它。
-      everywhere-look: '`for s in server1 server2 server3; do echo $s; lab on $s ls /data/brick1/gv0; done`'
-      overwritten: |
-        配置文件里原来的行都没有了：`>` 是重写，`>>` 才是追加。按 `Esc u` 重新开始这一步。
-      bound-the-brick: |
-        **你绑进去的是 brick，不是卷。**容器里的 /shared 就是 server1 的目录 /data/brick1/gv0：能读能写，
-        可是写进去的东西只在**这一台**上，没有副本，卷也不知道。第一个字段要写*卷*的挂载点 /mnt/gv0。按 `Esc u` 重新开始这一步。
-      not-mounted: |
-        /mnt/gv0 上的卷已经被卸载，没有东西可绑了。重新挂载：
-        `cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0`
-      bound-the-empty-folder: |
-        绑的是 /mnt/gv0，可是容器启动的时候卷还没有挂载上：容器拿到的是挂载点*底下*那个空目录，本机的一个普通目录。
-        之后再挂载，容器里也不会出现。现在卷挂载好了，重启容器：`lxc-stop -n web; lxc-start -n web`
-      wrong-line: |
-        配置里有一行 `lxc.mount.entry` 写得不对，原因见 `lxc-start` 的输出。先把这样的行全部删掉，再加上正确的一行：
-        `sed -i /lxc.mount.entry/d /var/lib/lxc/web/config`
-      not-restarted: 这一行已经写进配置，可是正在运行的容器启动时还没有它：`lxc-stop -n web; lxc-start -n web`
-      in-its-own-rootfs: |
-        文件在 /var/lib/lxc/web/rootfs/shared 里：写的时候那里什么也没有挂载，容器写进了**自己的根文件系统**。
-        配置里要有 `lxc.mount.entry` 那一行，重新启动，再写一次。
-      from-outside: |
-        {other} 有了，可是没有看到容器写它。要在容器里写：
-        `lxc-attach -n web -- sh -c 'hostname > /shared/{other}'`
+      everywhere: 容器把主机名 `web` 写入了 {other}，三个 brick 上都有这个文件。
+      everywhere-look: '`for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done`'
+      overwritten: 配置文件原有的内容丢失了，因为 `>` 会覆盖文件。追加应使用 `>>`。
+      not-mounted: 卷已不再挂载在 /mnt/gv0 上，没有可以绑定的内容。
+      bound-the-brick: '**你绑定的是 brick，而不是卷。** /shared 现在是 server1 的目录 /data/brick1/gv0，写入的文件**只在一台服务器上**，卷并不知道它们的存在。第一个字段应是卷的挂载点 /mnt/gv0。'
+      bound-the-empty-folder: 容器启动时卷还没有挂载到 /mnt/gv0，所以绑定进去的是底下的空目录，之后的挂载不会传入容器。现在卷已挂载，请重启容器。
+      wrong-line: 配置中有一行 `lxc.mount.entry` 不正确，原因见 `lxc-start` 的报错。请先删除所有这样的行，再添加正确的一行。
+      not-restarted: 配置中已有这一行，但容器是在添加之前启动的。
+      in-its-own-rootfs: 容器写入时 /shared 上没有挂载，所以文件写进了**容器自己的根文件系统**（/var/lib/lxc/web/rootfs/shared）。请加上 `lxc.mount.entry` 后重启容器，再写一次。
+      from-outside: '{other} 已存在，但不是在容器中写入的。'
     predict:
       copies:
-        ask: 容器写的文件会在几块 brick 上？
-        options: {'0': 0（只留在容器里）, '1': 1（在容器所在的服务器上）, '3': 3（每台服务器上都有）}
-        against: 绑定进去的是卷。卷有几个副本？
-        because: 容器是通过卷写的，卷有三个副本。
+        ask: 容器写入的文件会保存在几个 brick 上？
+        options:
+          '0': 0（留在容器里）
+          '1': 1（容器所在的服务器）
+          '3': 3（每台服务器）
+        against: 绑定进去的是卷，它保存几个副本？
+        because: 容器是通过卷写入的，而卷保存三个副本。
 
   brick:
-    title: 岔路：哪里不对？
+    title: 找出错误
     goal: |
-      像刚才那样，在容器里把主机名写进 `/shared/{other}`，找出这里错在哪里，但不要改它。
+      `web` 的配置中现在换成了**另一行**，这是作业中常见的写法。
 
-      `web` 的配置里是**另外**一行，好几份作业里都写着这样一行。
+      请像刚才一样，在容器中把主机名写入 `/shared/{other}`，然后找出问题所在，但不要修正它。
     do:
-      - 看那一行。
-      - 在容器里写。（进到容器里去写的，写完 `exit` 出来。）
-      - 看三块 brick 里有什么。
-      - 问问卷，是不是少了什么。
-      - 容器在那里看到的到底是什么？
+      - 查看这一行配置。
+      - 在容器中写入。如果进入了容器的 shell，请用 `exit` 退出。
+      - 查看三个 brick。
+      - 查询卷中是否有待修复的条目。
+      - 查看容器看到的文件系统类型。
     hints:
-      - brick 是某一台服务器上的普通目录。往里面写的东西，谁来复制？
-      - 卷记的账，是**它自己**没有写到的东西。这一次是它写的吗？
+      - brick 只是某台服务器上的普通目录。直接写入其中的文件，由哪个进程来复制？
+      - 卷只记录**它自己**没能复制的写入。这次写入经过卷了吗？
     debrief: |
-      它能用，糟就糟在这里：读写都成功，`ls` 看起来也一样，没有任何东西告诉你只有**一份**。
-      `heal info` 是 0，因为绕过卷的写入，卷一无所知。这台服务器坏了，数据就没有了。
+      这个错误的危险之处在于一切看起来都正常：读写都能成功，没有任何迹象表明数据只有**一份**。连 `heal info` 也显示 0，因为写入绕过了卷。这台服务器一旦故障，数据就丢失了。
 
-      怎么分辨？容器里 `df -T`（是 `fuse.glusterfs`，还是普通磁盘的类型），以及文件是不是在*每一块* brick 上。
-      所以：永远不要直接写 brick，一定要通过卷的挂载点。
+      有两种方法可以发现它：在容器中执行 `df -T`，类型应为 `fuse.glusterfs`；文件应出现在*每个* brick 上。写入必须通过卷的挂载点，绝不能直接写 brick。
     says:
-      works: 容器写了 /shared/{other}，也读得到。
-      works-saw: 容器还没有写过它，或者内容不是容器的主机名 `web`。
+      works: 容器写入了 /shared/{other}，并且可以读取。
+      works-saw: 容器还没有写入这个文件，或者内容不是主机名 `web`。
       works-look: '`lxc-attach -n web -- cat /shared/{other}`'
       one-brick: 只有 server1 上有 {other}，server2 和 server3 上没有。
-      one-brick-look: '`for s in server1 server2 server3; do echo $s; lab on $s ls /data/brick1/gv0; done`'
-      zero: 卷认为没有什么要自愈的（三块都是 0）。
-      zero-saw: 有要自愈的条目，或者有一块 brick 停着。
+      one-brick-look: '`for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done`'
+      zero: 卷报告没有待修复的条目。
+      zero-saw: 仍有条目待修复，或者有 brick 不在线。
       zero-look: '`gluster volume heal gv0 info`'
-      mended: |
-        你把配置改对了。别处就该这样；可这一步要看的，正是**错误**的那一行会怎样。
-        按 `Esc u` 重新开始这一步，配置不要动。
-      looked-for: |
-        有人在外面的 /mnt/gv0 里找过 {other}，也就是**通过卷**找的。卷这才发现它，开始自愈。
-        按 `Esc u` 重新开始这一步，只看 brick 里的目录。
-      through-the-volume: |
-        文件在每一块 brick 上：它是通过**卷**（外面的 /mnt/gv0）写的。这一步要看的是*容器里*的写入去了哪里。
-        引号外面的 `>` 不在容器里执行。按 `Esc u` 重新开始这一步。
-      from-outside: |
-        {other} 有了，可是没有看到容器写它。要在容器里写：
-        `lxc-attach -n web -- sh -c 'hostname > /shared/{other}'`
+      mended: 你修正了这一行。实际使用时应当如此，但这一步是要观察**错误**写法的后果，请不要改动配置。
+      looked-for: 有命令**通过卷**（宿主机的 /mnt/gv0）访问了 {other}，卷因此发现了它并开始修复。这一步请只查看 brick。
+      through-the-volume: 每个 brick 上都有这个文件，因为它是在宿主机上通过**卷**写入的。引号之外的 `>` 由你当前的 shell 处理，而不是由容器处理。
+      from-outside: '{other} 已存在，但不是在容器中写入的。'
     predict:
       copies:
-        ask: 这个容器写的文件会在几块 brick 上？
-        options: {'0': '0', '1': '1', '3': '3'}
-        against: 看看绑定进去的是什么。谁会替它复制？
-        because: 它绕过了卷，直接写进一块 brick 的目录，没有人替它复制。
+        ask: 这个容器写入的文件会保存在几个 brick 上？
+        against: 请看绑定的是哪个目录。由哪个进程来复制文件？
+        because: 容器直接写进了一个 brick，没有任何进程去复制它。
       knows:
-        ask: "`gluster volume heal gv0 info` 看得出少了两份吗？"
-        options: {'yes': 看得出来, 'no': 看不出来}
-        because: 谁缺了什么，是客户端写入的时候记下的。这一次不是它写的。
+        ask: '`gluster volume heal gv0 info` 会报告缺少两个副本吗？'
+        options:
+          'yes': 会
+          'no': 不会
+        because: 错过的写入由客户端负责记录，而这次写入没有经过客户端。
 
   inside:
-    title: 容器自己挂载
+    title: 由容器自己挂载卷
     goal: |
-      让容器 `web` **自己挂载**这个卷，挂在它的 `/srv` 上，再把主机名写进那里的文件 `{other}`。
+      让容器 `web` **自己把卷挂载**到它的 `/srv`，并把主机名写入其中的 `{other}`。
 
-      这需要网络（到现在它只有一个回环接口）和 `/dev/fuse`（已经有了）。
+      这需要 `/dev/fuse`（容器已具备）和网络。为了演示如何配置网络，这一步事先移除了容器的网卡。
     do:
-      - 给它一块网卡，接在网桥 lxcbr0 上。
-      - 重新启动，因为配置是启动时读的。
-      - 从里面挂载。
-      - 写在那里。（进到容器里去写的，写完 `exit` 出来。）
-      - 看容器里运行着什么。
+      - 给容器添加一块连接到网桥 lxcbr0 的网卡。
+      - 重启容器，使配置生效。
+      - 在容器中挂载卷。
+      - 写入文件。如果进入了容器的 shell，请用 `exit` 退出。
+      - 查看容器中的进程。
     hints:
-      - 在哪个挂载命名空间里挂载的，就只属于哪个命名空间。
-      - '`mount -t glusterfs` 启动的那个进程，是谁的子进程？'
+      - 在哪个挂载命名空间中挂载，挂载点就属于哪个命名空间。
+      - 客户端是由 `mount -t glusterfs` 启动的子进程。
     debrief: |
-      现在容器**自己就是客户端**：客户端进程在它里面（看 `ps`），经过自己的网络（veth → 网桥 lxcbr0 → 各台服务器）去连 brick。
-      外面看不到这个挂载，也不需要有。
+      现在容器运行着**自己的客户端进程**（见 `ps`），通过容器的网络访问各 brick：veth → lxcbr0 → 服务器。宿主机看不到这个挂载。
 
-      在真正的机器上，很多人就是卡在这里：容器里没有 `/dev/fuse`
-      （要加 `lxc.mount.entry = /dev/fuse dev/fuse none bind,create=file 0 0`），或者容器里解析不了 `server1` 这个名字。
+      在真实机器上常遇到两个问题：容器无法解析 `server1`，或者缺少 `/dev/fuse`（需添加 `lxc.mount.entry = /dev/fuse dev/fuse none bind,create=file 0 0`）。
 
-      哪条路好？绑定：许多容器共用一个客户端，容器里不需要网络和 `/dev/fuse`。自己挂载：不依赖宿主机，可以搬走。
+      采用绑定挂载时，多个容器共用一个客户端，不需要网络和 `/dev/fuse`；由容器自己挂载时，它不依赖宿主机的挂载，更便于迁移。
     says:
-      inside: 容器里的 /srv 是卷（fuse.glusterfs）。
-      inside-saw: 还不是，或者容器没有运行。
+      inside: 容器中的 /srv 是卷（fuse.glusterfs）。
+      inside-saw: 那里没有挂载卷，或者容器没有运行。
       inside-look: '`lxc-attach -n web -- df -T /srv`'
-      client: 客户端进程在容器里运行。
-      client-saw: 容器里没有客户端进程。
+      client: 客户端进程在容器中运行。
+      client-saw: 容器中没有客户端进程。
       client-look: '`lxc-attach -n web -- ps`'
-      everywhere: 容器把主机名 `web` 写进了 {other}，三块 brick 上都有它。
-      everywhere-look: '`for s in server1 server2 server3; do echo $s; lab on $s ls /data/brick1/gv0; done`'
-      bound-instead: |
-        /srv 是卷没错，可是它是用 `lxc.mount.entry` 绑进来的，客户端还是外面的那个。按 `Esc u` 重新开始这一步，
-        让容器自己挂载：`lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv`
-      no-network: |
-        容器只有一个回环接口，哪台服务器也连不上。配置里 `lxc.net.0.type = veth` 和 `lxc.net.0.link = lxcbr0` 两行都要有；
-        然后 `lxc-stop -n web; lxc-start -n web`，再挂载。
-      in-its-own-rootfs: |
-        容器的 /srv 上什么也没有挂载：文件写进了它自己的根文件系统（/var/lib/lxc/web/rootfs/srv）。
-        先挂载，再写一次：`lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv`
-      written-outside: |
-        这个文件写到了容器**外面**的 /srv：没有引号的 `>` 由你输入命令的这个 shell 执行，写在 `lxc-attach … --` 后面也一样。
-        加上引号，才由容器里的 shell 来写：`lxc-attach -n web -- sh -c 'hostname > /srv/{other}'`
-      from-outside: |
-        {other} 有了，可是没有看到容器写它。要在容器里写：
-        `lxc-attach -n web -- sh -c 'hostname > /srv/{other}'`
+      everywhere: 容器把主机名 `web` 写入了 {other}，三个 brick 上都有这个文件。
+      everywhere-look: '`for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done`'
+      bound-instead: /srv 确实是卷，但它是用 `lxc.mount.entry` 绑定进来的，客户端仍在宿主机上。应当在容器中执行 `mount`。
+      no-network: 容器只有回环接口，无法访问服务器。请在配置中写入 `lxc.net.0.type = veth` 和 `lxc.net.0.link = lxcbr0`，重启容器后再挂载。
+      in-its-own-rootfs: 容器的 /srv 上没有挂载，文件写进了它自己的根文件系统。请先挂载卷，再写一次。
+      written-outside: 文件写到了**宿主机**的 /srv，因为引号之外的 `>` 由你当前的 shell 处理。把重定向放进引号，才会由容器中的 shell 处理。
+      from-outside: '{other} 已存在，但不是在容器中写入的。'
     predict:
       world:
-        ask: 在外面执行 `mount -t fuse.glusterfs`，列得出容器里 /srv 上的这个挂载吗？
-        options: {'yes': 列得出, 'no': 列不出}
-        because: 它是在容器的挂载命名空间里挂载的，外面的那张表里没有它。
+        ask: 在宿主机上执行 `mount -t fuse.glusterfs`，会列出容器在 /srv 上的挂载吗？
+        options:
+          'yes': 会
+          'no': 不会
+        because: 这个挂载只存在于容器的挂载命名空间中。
       client:
         ask: 这个挂载的客户端进程（glusterfs）在哪里运行？
-        options: {container: 在容器里, world: 在外面}
-        because: 是容器里的 `mount` 启动了它，它就在容器的各个命名空间里。
+        options:
+          container: 在容器中
+          world: 在宿主机上
+        because: 它由容器中的 `mount` 命令启动，因此继承了容器的命名空间。
 
   kill-brick:
-    title: 容器运行着，杀掉一块 brick
+    title: 容器运行期间 brick 故障
     goal: |
-      趁容器还在运行，杀掉 {victim} 的 brick 进程，再**在容器里**读一次、写一次：把主机名写进 `/shared/{other}`。
+      杀掉 {victim} 的 brick 进程，然后**在容器中**读取文件，并把主机名写入 `/shared/{other}`。
 
-      卷绑定在容器的 /shared。
+      卷已绑定到容器的 /shared。
     do:
-      - 杀掉这块 brick，和 `kill -9` 一样。
-      - 在容器里读。
-      - 在容器里写。（进到容器里去写的，写完 `exit` 出来。）
-      - 看 {victim} 有什么。
+      - 杀掉 brick 进程，效果与 `kill -9` 相同。
+      - 在容器中读取。
+      - 在容器中写入。如果进入了容器的 shell，请用 `exit` 退出。
+      - 查看 {victim} 的 brick。
     hints:
-      - 要杀的是 glusterfsd（brick），不是 glusterd（管理进程），也不是 glusterfs（客户端）。
-      - 三份里的两份是多数。
+      - 要杀掉的是 glusterfsd（brick 进程），而不是 glusterd（管理进程）或 glusterfs（客户端）。
+      - 三个副本中的两个就是多数。
     debrief: |
-      容器什么也没有察觉。这才叫容错：不是「文件还读得到」，而是有一部分坏着的时候**读写照常**，上面的人不必知道。
+      容器没有察觉任何异常。这就是容错：部分组件故障时**读写照常进行**，上层应用无需感知。
 
-      {victim} 错过了 `{other}`。另外两块 brick 记着：`gluster volume heal gv0 info`。（那里还有一条 `/`，就是缺了这个名字的目录。）
+      {victim} 错过了 `{other}`，另外两个 brick 已有记录。`gluster volume heal gv0 info` 会列出这个文件，以及缺少它的目录 `/`。
     says:
-      missed-saw: 它还没有错过什么。
-      reads: 在容器里，{note} 和 {other} 都读得到，{other} 的内容是容器的主机名 `web`。
-      reads-saw: 有文件读不出来，或者 `{other}` 的内容不是 `web`：容器还没有写，或者后来又被别人改写了。
+      reads: 容器可以读取 {note} 和 {other}，且 {other} 的内容是主机名 `web`。
+      reads-saw: 有文件无法读取，或者容器还没有把 `web` 写入 `{other}`。
       reads-look: '`lxc-attach -n web -- cat /shared/{note} /shared/{other}`'
-      missed: 活着的 brick 记下了 {victim} 缺 {other}。
+      missed: 存活的 brick 已记录 {victim} 错过了 {other}。
+      missed-saw: '{victim} 还没有错过任何写入。'
       missed-look: '`gluster volume heal gv0 info`'
-      whole-server: |
-        你让 {victim} 整台停掉了，就像断了电。这一步只看它的 brick。先把服务器启动起来，再只杀 brick：
-        `lab start {victim}`
-      wrong-brick: |
-        有别的服务器的 brick 停了，而这一步只杀 {victim} 的那一块。先把它启动起来：
-        `lab start server1 server2 server3; gluster volume start gv0 force`
-      killed-the-client: |
-        你杀的是**客户端**（/mnt/gv0 这个挂载的进程），外面和容器里就都读不了了，可是哪块 brick 也没有坏。
-        （这会怎样，是最后一步的内容。）按 `Esc u` 重新开始这一步，去杀 {victim} 的 brick。
-      only-the-manager: |
-        你停的是 **glusterd**（管理进程），brick 进程 glusterfsd 还活着，照常服务，什么容错也没有试到。
-        杀 brick 用：`lab kill {victim}:/data/brick1/gv0`
-      nothing-written: |
-        brick 停了，可是容器还没有趁它不在写下自己的主机名，这还**证明**不了容错：
-        `lxc-attach -n web -- sh -c 'hostname > /shared/{other}'`
-      from-outside: |
-        {other} 有了，可是没有看到容器写它。要在容器里写：
-        `lxc-attach -n web -- sh -c 'hostname > /shared/{other}'`
+      whole-server: 你停止了整台 {victim}，相当于断电。这一步只应杀掉它的 brick 进程。请先启动服务器，再杀掉 brick。
+      wrong-brick: 另一台服务器的 brick 已停止。这一步只应杀掉 {victim} 的 brick，请先把其他 brick 重新启动。
+      killed-the-client: 你杀掉的是**客户端**，即为 /mnt/gv0 服务的进程，宿主机和容器都因此无法读取。最后一步会讨论这种情况，这一步应杀掉 {victim} 的 brick。
+      only-the-manager: 你停止的是管理进程 **glusterd**。{victim} 上的 brick 进程 glusterfsd 仍在运行，照常接收数据。应当杀掉 brick 进程。
+      nothing-written: brick 已停止，但此后容器还没有写入主机名。
+      from-outside: '{other} 已存在，但不是在容器中写入的。'
     predict:
       works:
-        ask: 死了一块 brick，容器在 /shared 上还能做什么？
-        options: {both: 照常读写, read: 只能读, none: 什么也不行}
-        against: 数一数还活着几份：是多数吗？
-        because: 三份里还有两份，是多数，客户端就用这两份继续。
+        ask: 一个 brick 停止后，容器在 /shared 中还能做什么？
+        options:
+          both: 照常读写
+          read: 只能读
+          none: 都不能
+        against: 请数一数还有几个副本可用，它们是否构成多数？
+        because: 三个副本中的两个构成多数，客户端继续使用它们。
 
   heal:
-    title: brick 回来，待修复的条目归零
-    goal: |
-      让 {victim} 的 brick 回来，看它怎么补上容器写的东西。
+    title: brick 恢复并自愈
+    goal: 重新启动 {victim} 的 brick，观察它如何补上容器写入的文件。
     do:
-      - 把缺的 brick 进程启动起来。
-      - 等 {other} 自愈以后：每个数字都是 0。
-      - 看 {victim} 上的文件。
+      - 启动已停止的 brick。
+      - 等 {other} 修复后，确认各计数都是 0。
+      - 在 {victim} 上读取该文件。
     hints:
-      - brick 回来了，是谁先知道的？
-      - 剩下的由自愈进程（glustershd）来做，不用你复制文件。
+      - 是哪个进程发现 brick 已经恢复？
+      - 自愈进程（glustershd）会修复 brick，不需要手动复制。
     debrief: |
-      客户端自己重新连上了那块 brick，自愈进程把错过的补上了，容器没有重启，也没有人告诉它什么。
+      客户端自动重新连上了 brick，自愈进程补上了错过的文件，容器不需要重启。
 
-      先写，杀掉一块，读，趁它不在再写，让它回来，等待修复的条目归零，而且每一步都是**在容器里**看的：作业要的就是这个，而且有证据。
+      至此你已验证：在故障发生和修复的整个过程中，容器都能持续使用这个卷。这正是作业的要求。
     says:
-      deleted: 卷里已经没有 `{other}` 了，也就没有什么可以自愈。按 `Esc u` 重新开始这一步。
-      healed: "{other} 被自愈了：从好的副本复制到了 {victim}。"
-      healed-saw: 还没有看到 {other} 被自愈。
+      deleted: '`{other}` 已不在卷中，没有可修复的内容了。'
+      healed: '{other} 已从完好的副本复制到 {victim}。'
+      healed-saw: '{other} 还没有修复。'
       healed-look: '`gluster volume heal gv0 info`'
-      zero: 待自愈的条目归零，三块 brick 都是 0。
-      zero-saw: 还没有归零，或者有一块 brick 停着。
+      zero: 三个 brick 都在线，且没有待修复的条目。
+      zero-saw: 仍有条目待修复，或者有 brick 不在线。
       zero-look: '`gluster volume heal gv0 info`'
-      copied-by-hand: |
-        你亲手把文件复制进了 {victim} 的 brick。这一步要看的是**卷**自己怎么补，现在它没有什么可复制的了。
-        按 `Esc u` 重新开始这一步，只把 brick 启动起来。
+      copied-by-hand: 你手动把文件复制到了 {victim} 的 brick 中，**卷**就没有可修复的内容了。只需启动 brick 即可。
     predict:
       restart:
-        ask: brick 回来以后，容器这边要做什么？
-        options: {nothing: 什么也不用做, remount: 重新挂载卷, container: 重启容器}
-        against: 客户端只是和一块 brick 断开了一会儿，挂载一直都在。
-        because: 客户端每隔几秒会自己重新去连它的 brick。
+        ask: brick 恢复后，需要对容器做什么？
+        options:
+          nothing: 什么都不用做
+          remount: 重新挂载卷
+          container: 重启容器
+        against: 客户端只是暂时连不上一个 brick，挂载一直是正常的。
+        because: 客户端每隔几秒就会自动重连断开的 brick。
 
   client:
-    title: 谁的客户端？
+    title: 客户端故障
     goal: |
-      杀掉**外面的客户端**，看容器的两个挂载哪个还能用，再把另一个修好。
+      杀掉**宿主机上的客户端**，观察容器的两个挂载点中哪个仍然可用，然后修复另一个。
 
-      `web` 两样都有：外面的挂载绑定在 /shared，自己的挂载在 /srv。是同一个卷，同一个文件。
+      `web` 以两种方式挂载了同一个卷：宿主机的挂载绑定到 /shared，它自己的挂载在 /srv。
     do:
-      - 杀掉为外面那个挂载服务的客户端。
-      - 从绑定的挂载读。
-      - 从容器自己的挂载读。
-      - 在外面重新挂载。
-      - 重新启动容器，因为它手里还是旧的挂载。
+      - 杀掉宿主机挂载点的客户端。
+      - 通过绑定挂载读取。
+      - 通过容器自己的挂载读取。
+      - 在宿主机上重新挂载卷。
+      - 容器仍持有旧的挂载，所以要重启它。
       - 再读一次。
     hints:
-      - 每一次读都要经过一个客户端进程。哪条路径是哪一个在服务？
-      - 容器的那张挂载表，是启动的时候定下来的。
+      - 每次读取都要经过客户端进程。这两个路径各由哪个客户端提供服务？
+      - 容器的挂载表是在启动时复制的。
     debrief: |
-      绑定进来的挂载，死活都跟着为它服务的那个进程。brick 全都好好的，容器看到的却是 `Transport endpoint is not connected`：
-      三个副本防的是 *brick* 坏，防不了*客户端*坏。容器自己的那个挂载照常工作。
+      客户端进程退出后，绑定进容器的挂载点也随之失效。所有 brick 都正常，容器却得到 `Transport endpoint is not connected`。副本能应对 *brick* 故障，却不能应对*客户端*故障。容器自己的挂载则不受影响。
 
-      在外面重新挂载，帮不了正在运行的容器：它手里的还是旧的那个，要重启才换成新的。
-      （重启以后，它自己在 /srv 上的挂载也没有了：启动后就该有的东西，要写在配置里。）
+      在宿主机上重新挂载对运行中的容器没有帮助，它在重启之前一直持有旧的挂载。重启之后，容器自己在 /srv 上的挂载也消失了；需要在每次启动后都存在的挂载，应当写进配置。
     says:
-      killed: 外面那个挂载的客户端死了。
-      killed-saw: 它还没有死。
+      killed: 宿主机挂载点的客户端已被杀掉。
+      killed-saw: 它还没有被杀掉。
       killed-look: '`lab status`'
-      again: 在容器里，/shared/{note} 又读得到了。
-      again-saw: 还读不到。
+      again: 容器又可以读取 /shared/{note} 了。
+      again-saw: 容器无法读取它。
       again-look: '`lxc-attach -n web -- cat /shared/{note}`'
-      unmounted-before: |
-        你在外面卸载了 /mnt/gv0。容器手里还是启动时的那个挂载，它的客户端也还活着。这一步要看的是客户端**死掉**会怎样。
-        按 `Esc u` 重新开始这一步。
-      own-client-dead: |
-        你杀掉的是容器**自己的**客户端，也就是 /srv 背后的那个。这一步要杀的是外面的客户端。先给 /srv 换一个新的：
-        `lxc-attach -n web -- sh -c 'umount /srv; mount -t glusterfs server1:/gv0 /srv'`
-      own-mount-gone: |
-        容器自己在 /srv 上的挂载，是你停掉容器时随之消失的，不是因为外面的客户端死了。所以现在的 /srv 回答不了那个问题。
-        把它重新挂载上：`lxc-attach -n web -- mount -t glusterfs server1:/gv0 /srv`
-      still-the-dead-one: |
-        外面已经重新挂载了，可是容器手里还是**旧的**那个，它的客户端已经死了。这样它就会用上新的：
-        `lxc-stop -n web; lxc-start -n web`
-      still-dead: |
-        客户端死了，/mnt/gv0 上是「Transport endpoint is not connected」。重新挂载：
-        `cd; umount /mnt/gv0; mount -t glusterfs server1:/gv0 /mnt/gv0`
+      unmounted-before: 你在宿主机上卸载了 /mnt/gv0。容器仍持有原来的挂载，所以客户端还在运行。这一步要观察的是客户端**崩溃**的情况。
+      own-client-dead: 你杀掉的是容器**自己的**客户端（为 /srv 服务），而这一步要杀掉宿主机上的客户端。请先重新挂载 /srv。
+      own-mount-gone: /srv 上的挂载消失，是因为你停止过容器，与宿主机客户端的退出无关。请先重新挂载，再回答问题。
+      still-the-dead-one: 宿主机上已重新挂载，但容器仍持有**旧的**挂载，而它的客户端已经退出。请重启容器。
+      still-dead: 客户端已退出，/mnt/gv0 报「Transport endpoint is not connected」。请重新挂载卷。
     predict:
       bound:
-        ask: 外面的客户端死了以后，容器里的 `cat /shared/{note}`……
-        options: {'0': 读得到, '1': 出错}
-        because: /shared 就是那个挂载。
+        ask: 宿主机的客户端退出后，在容器中执行 `cat /shared/{note}` 会怎样？
+        options:
+          '0': 成功
+          '1': 报错
+        because: /shared 就是宿主机的那个挂载，依赖于该客户端。
       inner:
-        ask: 外面的客户端死了以后，容器里的 `cat /srv/{note}`……
-        options: {'0': 读得到, '1': 出错}
-        because: /srv 是另一个挂载，有自己的客户端，在容器里。
+        ask: 宿主机的客户端退出后，在容器中执行 `cat /srv/{note}` 会怎样？
+        options:
+          '0': 成功
+          '1': 报错
+        because: /srv 是另一个挂载，由容器中自己的客户端提供服务。

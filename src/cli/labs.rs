@@ -1,8 +1,10 @@
-//! `terrarium lab …`: the course's own tools. (Inside a world the bare command `lab` is another thing: see [`crate::tools::lab`].)
+//! `terrarium lab`: commands for listing, writing and testing labs. The `lab` command inside a
+//! world is a different program; see [`crate::tools::lab`].
 
 mod person;
 mod record;
 
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
@@ -23,79 +25,85 @@ use crate::lab::keeper_stage::Live;
 use crate::lab::lab_yaml::Bad;
 use crate::lab::lint::missing_texts;
 use crate::lab::prove::{Proof, prove};
+use crate::lab::text::tr;
 use crate::lab::{self, Course, Lab, Lang, Stage, progress};
 use crate::tools::args::language;
 use crate::tools::lab::is_inside;
 use crate::tools::output::texts;
 use crate::world::wire;
 
-/// A lab file is invalid.
+/// The exit code for an invalid lab file.
 const INVALID: u8 = 4;
-/// This machine cannot.
+/// The exit code when a world cannot be started on this host.
 const CANNOT: u8 = 3;
 
-/// The course's tools.
+/// List, write and test labs.
 #[derive(Parser)]
 #[command(name = "terrarium lab")]
 pub(super) struct Args {
     #[command(subcommand)]
     what: What,
-    /// A folder of labs instead of the built-in ones (also: TERRARIUM_LABS).
+    /// Use the labs in this folder instead of the built-in ones (or set TERRARIUM_LABS).
     #[arg(long, global = true, value_name = "FOLDER")]
     labs: Option<PathBuf>,
+    /// Print JSON (for `test`, one object per line).
+    #[arg(long, global = true)]
+    json: bool,
 }
 
 #[derive(Subcommand)]
 enum What {
     /// List the labs.
     List,
-    /// Begin a lab of your own: a folder with a small lab that works, to change.
+    /// Create a new lab from a small working example.
     New {
-        /// The folder; its name is the lab's.
+        /// The folder to create; its name becomes the lab's id.
         folder: PathBuf,
     },
-    /// Do a step once in a shell, and have it as the draft of a lab.
+    /// Record a shell session as the draft of a lab.
     Record {
-        /// The new folder, in this one; its name is the lab's.
+        /// The folder to create in the current directory; its name becomes the lab's id.
         folder: PathBuf,
-        /// In a world of so many Raft nodes.
+        /// Start this many Raft nodes.
         #[arg(long, value_name = "NUMBER", default_value_t = 0)]
         nodes: usize,
     },
-    /// Look for mistakes in lab files; without a name, in those of every lab.
+    /// Check lab files for errors.
     Lint {
-        /// Words of the lab's name or title, or the folder of one of your own.
+        /// Part of a lab's name or title, or the folder of your own lab (default: all labs).
         lab: Option<String>,
     },
-    /// Let the machine do the labs: untouched each step fails, solved it passes, each mistake is recognized.
+    /// Test that each step fails at first, passes when solved, and recognizes its known mistakes.
     Test(Test),
     /// Print the JSON Schema of lab.yaml.
     Schema,
 }
 
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 struct Test {
-    /// Words of the lab's name or title, or the folder of one of your own; without it, every lab.
+    /// Part of a lab's name or title, or the folder of your own lab (default: all labs).
     lab: Option<String>,
-    /// This step alone, by its number or words of its title; as a person, up to this step.
+    /// Test only this step, given by number or title; with --as-person, stop after it.
     #[arg(long, requires = "lab")]
     step: Option<String>,
-    /// Do it as a person: on the real screen, by what stands there, with the mistakes that people make.
+    /// Simulate a student who uses the real screen and makes common mistakes.
     #[arg(long)]
     as_person: bool,
-    /// That person's terminal.
+    /// The terminal size for --as-person.
     #[arg(long, value_name = "COLUMNSxROWS", default_value = "120x40", value_parser = size)]
     size: (u16, u16),
-    /// That person's language.
+    /// The language for --as-person.
     #[arg(long, value_name = "LANGUAGE", default_value = "en", value_parser = language())]
     lang: Lang,
-    /// For programs: a JSON object a line.
-    #[arg(long)]
+    /// Repeat the test this many times, with consecutive seeds.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
+    times: u32,
+    #[arg(skip)]
     json: bool,
     /// The student's seed.
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
     seed: u64,
-    /// A lab of your own: again whenever you save one of its files.
+    /// Run the test again whenever a file of your lab is saved.
     #[arg(long, requires = "lab")]
     watch: bool,
 }
@@ -117,9 +125,10 @@ pub fn main(args: &[OsString]) -> ExitCode {
         What::Record { folder, nodes } => record_outside(folder, *nodes),
         What::List => list(&args),
         What::Lint { lab } => {
-            labs(lab.as_deref(), &args).map_or_else(|code| code, |labs| lint(&labs))
+            labs(lab.as_deref(), &args).map_or_else(|code| code, |labs| lint(&labs, args.json))
         }
         What::Test(how) => {
+            let how = &Test { json: args.json, ..how.clone() };
             let test = || {
                 labs(how.lab.as_deref(), &args)
                     .map_or_else(|code| code, |labs| test(&labs, how, args.labs.as_deref()))
@@ -130,7 +139,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
     }
 }
 
-/// The labs that are meant, as their author wants them read: the one in this folder, or with these words in its name or title, or all.
+/// Loads and lints the selected labs: the one in a folder, the one that matches a name or title, or
+/// all of them.
 fn labs(said: Option<&str>, args: &Args) -> Result<Vec<Arc<Lab>>, ExitCode> {
     if let Some(folder) = said.and_then(own_folder) {
         return Lab::from_folder(&folder)
@@ -166,14 +176,25 @@ fn list(args: &Args) -> ExitCode {
     };
     course.broken.iter().for_each(|bad| eprintln!("{bad}"));
     let (folder, lang) = (progress::folder(), texts().lang());
-    let row = |lab: &Arc<Lab>| {
-        let done = progress::peek(&folder, lab);
-        format!("{:<28} {done:>2}/{:<2}  {}\n", lab.id, lab.steps.len(), lab.title.get(lang))
-    };
-    print(&course.labs.iter().map(row).collect::<String>())
+    let labs =
+        course.labs.iter().map(|lab| (lab, lab.title.get(lang), progress::peek(&folder, lab)));
+    if args.json {
+        return print_json(labs.map(|(lab, title, done)| {
+            let (steps, points) = (lab.steps.len(), lab.points());
+            json!({"id": lab.id, "title": title, "steps": steps, "done": done, "points": points})
+        }));
+    }
+    let rows = labs.map(|(lab, title, done)| {
+        format!("{:<28} {done:>2}/{:<2}  {title}\n", lab.id, lab.steps.len())
+    });
+    print(&rows.collect::<String>())
 }
 
-/// Does it now and whenever a file of the lab is saved.
+fn print_json(labs: impl Iterator<Item = serde_json::Value>) -> ExitCode {
+    print(&format!("{:#}\n", json!({"schema": 1, "labs": labs.collect::<Vec<_>>()})))
+}
+
+/// Runs the test now and whenever a file of the lab is saved.
 fn again_when_saved(folder: &Path, test: impl Fn() -> ExitCode) -> ExitCode {
     let watched = || {
         let saved = Inotify::init(InitFlags::IN_CLOEXEC)?;
@@ -188,19 +209,19 @@ fn again_when_saved(folder: &Path, test: impl Fn() -> ExitCode) -> ExitCode {
         }
     };
     let Err::<Infallible, nix::Error>(why) = watched();
-    fail("lab test", &format!("watching {}: {why}", folder.display()), CANNOT)
+    fail("lab test", &tr!("lab-cannot-watch", folder = folder.display(), why = why), CANNOT)
 }
 
-/// The folder of a lab that is named by its path, or by that of its `lab.yaml`.
+/// Returns the folder of a lab that is given by its path or by the path of its `lab.yaml`.
 fn own_folder(said: &str) -> Option<PathBuf> {
     let path = Path::new(said).canonicalize().ok()?;
     if path.is_dir() { Some(path) } else { path.parent().map(Path::to_path_buf) }
 }
 
-/// Opens a world with this folder in it, and records there.
+/// Opens a world that can see the current directory, and records there.
 fn record_outside(folder: &Path, nodes: usize) -> ExitCode {
     if folder.exists() {
-        return fail("lab record", &format!("{}: it exists already", folder.display()), 2);
+        return fail("lab record", &tr!("record-exists", folder = folder.display()), 2);
     }
     let mut run = Command::new("/proc/self/exe");
     run.arg0("terrarium").arg("run").args((nodes > 0).then(|| format!("--nodes={nodes}")));
@@ -208,7 +229,7 @@ fn record_outside(folder: &Path, nodes: usize) -> ExitCode {
     fail("lab record", &run.exec(), CANNOT)
 }
 
-/// Writes the first lab of an author, with its texts in the author's language.
+/// Writes the example lab, with texts in the user's language.
 fn new(folder: &Path) -> ExitCode {
     let lang = texts().lang();
     let texts = match lang {
@@ -233,53 +254,63 @@ fn new(folder: &Path) -> ExitCode {
     ExitCode::SUCCESS
 }
 
-/// What can be read is valid; what a language lacks is told, and fails no lab.
-fn lint(labs: &[Arc<Lab>]) -> ExitCode {
+/// Summarises valid labs. A missing translation is listed but is not an error.
+fn lint(labs: &[Arc<Lab>], as_json: bool) -> ExitCode {
+    labs.iter().flat_map(|lab| &lab.notices).for_each(|notice| eprintln!("{notice}"));
+    let missing = |lab: &Lab| Lang::ALL.map(|lang| (lang.tag(), missing_texts(lab, lang)));
+    if as_json {
+        return print_json(labs.iter().map(|lab| {
+            let (missing, steps) = (BTreeMap::from(missing(lab)), lab.steps.len());
+            json!({"id": lab.id, "steps": steps, "points": lab.points(), "missing": missing})
+        }));
+    }
     let mut text = String::new();
     for lab in labs {
-        text += &format!("{}: ok, {} steps, {} points\n", lab.id, lab.steps.len(), lab.points());
-        if lab.points() != 100 {
-            text += &format!("{}: the labs of the course give 100 points each\n", lab.id);
-        }
-        for (tag, paths) in Lang::ALL.map(|lang| (lang.tag(), missing_texts(lab, lang))) {
-            match paths.first().map(String::as_str) {
-                Some("title") => {
-                    text += &format!("{}: no texts in {tag}; the other language is shown\n", lab.id)
-                }
-                _ => paths
-                    .iter()
-                    .for_each(|path| text += &format!("{}: {tag} lacks {path}\n", lab.id)),
+        let mut lines = vec![tr!("lab-lint-ok", steps = lab.steps.len(), points = lab.points())];
+        lines.extend((lab.points() != 100).then(|| tr!("lab-lint-points")));
+        for (language, paths) in missing(lab) {
+            if paths.first().is_some_and(|path| path == "title") {
+                lines.push(tr!("lab-lint-no-language", language = language));
+            } else {
+                let line =
+                    |path: &String| tr!("lab-lint-no-text", language = language, path = path);
+                lines.extend(paths.iter().map(line));
             }
         }
+        text.extend(lines.iter().map(|line| format!("{}: {line}\n", lab.id)));
     }
     print(&text)
 }
 
-/// Each lab in a world of its own, opened by `terrarium run` around this same command; inside, the proof itself.
+/// Tests each lab in its own world, by running this command again under `terrarium run`.
 fn test(labs: &[Arc<Lab>], how: &Test, folder: Option<&Path>) -> ExitCode {
     let step = how.step.iter().zip(labs).map(|(said, lab)| find_step(lab, said)).next().transpose();
     let step = match step {
         Ok(step) => step.map(|step| step.id.as_str()),
         Err(why) => return fail("lab test", &why, 2),
     };
-    let test = |lab| match is_inside() {
-        true => inside(lab, how, step),
-        false if how.as_person => by_person(lab, how, step, folder),
-        false => outside(lab, how, step, folder),
+    let test = |(round, lab): (u32, &Arc<Lab>)| {
+        let how = &Test { seed: how.seed.wrapping_add(round.into()), ..how.clone() };
+        match is_inside() {
+            true => inside(lab, how, step),
+            false if how.as_person => by_person(lab, how, step, folder),
+            false => outside(lab, how, step, folder),
+        }
     };
-    let worst = labs.iter().try_fold(0, |worst, lab| test(lab).map(|code| worst.max(code)));
+    let mut runs = (0..how.times).flat_map(|round| labs.iter().map(move |lab| (round, lab)));
+    let worst = runs.try_fold(0, |worst, run| test(run).map(|code| worst.max(code)));
     worst.map_or_else(|why| fail("lab test", &why, CANNOT), ExitCode::from)
 }
 
 fn inside(lab: &Arc<Lab>, how: &Test, step: Option<&str>) -> Result<u8, String> {
     let stage = Live::connect(&wire::socket_path(), "check")
-        .map_err(|e| format!("reaching the keeper: {e}"))?;
+        .map_err(|e| tr!("lab-cannot-connect", why = e))?;
     let stage: Arc<dyn Stage> = Arc::new(stage);
-    let mut said = |proof| super::say(&told(lab, &proof, how.json));
+    let mut said = |proof| super::say(&format_proof(lab, &proof, how.json));
     Ok(u8::from(!prove(lab, &stage, how.seed, step, &mut said)))
 }
 
-/// Does the lab on a terminal of its own.
+/// Tests the lab through the screen, on a pseudo-terminal.
 fn by_person(
     lab: &Arc<Lab>,
     how: &Test,
@@ -288,11 +319,11 @@ fn by_person(
 ) -> Result<u8, String> {
     let own = how.lab.as_deref().and_then(own_folder);
     let labs = own.as_deref().map_or(labs, Path::parent).map(Path::to_path_buf);
-    let mut said = |proof| super::say(&told(lab, &proof, how.json));
+    let mut said = |proof| super::say(&format_proof(lab, &proof, how.json));
     Ok(u8::from(!Person::new(lab, labs, how.seed, (how.lang, how.size))?.run(step, &mut said)))
 }
 
-fn told(lab: &Lab, proof: &Proof, as_json: bool) -> String {
+fn format_proof(lab: &Lab, proof: &Proof, as_json: bool) -> String {
     let Proof { step, case, failed, took, .. } = proof;
     let seconds = took.as_secs_f64();
     if as_json {
@@ -303,7 +334,7 @@ fn told(lab: &Lab, proof: &Proof, as_json: bool) -> String {
     format!("{}/{step} {case}: {verdict} ({seconds:.1} s)\n", lab.id)
 }
 
-/// Opens a world and runs this program in it. Gives its exit code.
+/// Opens a world, runs the test in it, and returns its exit code.
 fn outside(lab: &Lab, how: &Test, step: Option<&str>, labs: Option<&Path>) -> Result<u8, String> {
     let exe = std::env::current_exe().map_err(|e| e.to_string())?;
     let labs = labs
@@ -322,11 +353,11 @@ fn outside(lab: &Lab, how: &Test, step: Option<&str>, labs: Option<&Path>) -> Re
     run.args(["run", &seed, "--apart"]);
     run.args(see.iter().flat_map(|folder| ["--see".as_ref(), folder.as_os_str()]));
     run.args(["--", "terrarium", "lab", "test"]).arg(word);
-    // SAFETY: one system call between fork and exec. The world ends with us, however we end.
+    // SAFETY: this is one system call between fork and exec. It ends the world when we exit.
     unsafe { run.pre_exec(|| Ok(prctl::set_pdeathsig(Signal::SIGKILL)?)) };
     run.arg(seed).args(step.map(|step| format!("--step={step}"))).stdin(Stdio::null());
     run.args(how.json.then_some("--json"));
     run.args(labs.iter().flat_map(|folder| ["--labs".as_ref(), folder.as_os_str()]));
-    let status = run.status().map_err(|e| format!("opening a world: {e}"))?;
+    let status = run.status().map_err(|e| tr!("lab-cannot-open", why = e))?;
     Ok(status.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(1))
 }

@@ -1,55 +1,72 @@
-//! Actions: what a lab does itself, in `setup`, `solve` and in making a mistake.
+//! Actions that a lab performs itself, to set up a step or to make a mistake in a test.
 //!
-//! An action is a line or a map:
-//!
-//! | written | what it does |
+//! | YAML | effect |
 //! |---|---|
-//! | `kill leader` | a [`Command`], with selectors and holes |
-//! | `calm` | begins anew with the Raft nodes: on clear links, with empty logs, and a leader that all follow |
-//! | `still` | freezes, once nothing more is on its way between the machines |
-//! | `{wait: {one_leader: {}, within: 20s}}` | until the check passes, woken by events |
-//! | `{meanwhile: client leader SET x 5}` | a command that may wait for an answer, on the side |
-//! | `{shell: redis-cli -h n1 PING}` | a shell line; it must end with 0 |
+//! | `kill leader` | runs a [`Command`], with selectors and placeholders |
+//! | `calm` | replaces the Raft cluster and waits for a leader |
+//! | `settle` | repairs the cluster, keeping its logs and terms, and waits for a leader |
+//! | `still` | freezes the clocks once no message is in flight |
+//! | `{reset: {volumes: true}}` | removes containers, mounts and volumes ([`Reset`]) |
+//! | `{wait: {one_leader: {}, within: 20s}}` | waits until the check passes |
+//! | `{meanwhile: client leader SET x 5}` | runs a command in the background |
+//! | `{shell: redis-cli -h n1 PING}` | runs a shell line, which must exit with 0 |
+//! | `{try: [...]}` | runs actions until one fails, and ignores the failure |
+//! | `{repeat: [...], until: CHECK, within: 60s}` | repeats actions until the check passes |
+//! | `{answer: {who: leader}}` | gives the right answers in an older lab's `solve` |
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Deserializer, de};
 
 use super::check::{Check, CheckVisitor, Context, Needs};
+pub use super::reset::Reset;
 use super::selector::Scene;
-use crate::world::command::Which;
+use super::text::tr;
+use crate::world::command::{Links, Which};
 use crate::world::raft::Node;
 use crate::world::{Command, Name, World};
 
-/// Something that a lab does.
+/// An action of a lab.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Action {
     /// A command of the world.
     Run(Line),
-    /// Begin anew with the Raft nodes.
+    /// Replaces the Raft cluster with a new one.
     Calm,
-    /// Freeze, with nothing on its way.
+    /// Freezes the clocks with no message in flight.
     Still,
-    /// Until a check passes.
+    /// Waits until a check passes.
     Wait(Check, Duration),
-    /// A command on the side.
+    /// Runs a command in the background.
     Meanwhile(Line),
     /// A shell line.
     Shell(String),
+    /// Repairs the Raft cluster without erasing it.
+    Settle,
+    /// Removes containers, mounts and volumes.
+    Reset(Reset),
+    /// Runs actions until one fails, and ignores the failure.
+    Try(Vec<Action>),
+    /// Repeats actions until a check passes.
+    Repeat(Vec<Action>, Check, Duration),
+    /// The right answers, by question. The loader moves them into the questions, so performing this
+    /// action does nothing.
+    Answer(BTreeMap<String, String>),
 }
 
-/// A command line that was found to be one; its holes and selectors are filled when it runs.
+/// A command line with valid syntax. Its placeholders and selectors are filled when it runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line(pub String);
 
 impl Line {
     fn parse<E: de::Error>(line: &str) -> Result<Self, E> {
-        // A hole stands for one word or number, so any number will do for looking at the grammar.
+        // A placeholder stands for one word or number, so any number will do for a syntax check.
         let sample = super::text::fill(line, &|_| Some("1".into()));
         sample
             .parse::<Command>()
-            .map_err(|e| E::custom(format!("`{line}` is not a command: {e}")))?;
+            .map_err(|e| E::custom(tr!("lab-not-a-command", line = line, why = e)))?;
         Ok(Self(line.into()))
     }
 }
@@ -60,18 +77,18 @@ impl<'de> Deserialize<'de> for Line {
     }
 }
 
-/// How long a wait lasts at most if it does not say.
+/// The default time limit of `wait` and `repeat`.
 const WITHIN: Duration = Duration::from_secs(30);
 
-/// Reads `20s`, `500ms`, `2m`.
+/// Parses a duration such as `20s`, `500ms` or `2m`.
 pub fn duration(text: &str) -> Result<Duration, String> {
     let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let number: Option<u64> = text[..digits].parse().ok();
     match (number, &text[digits..]) {
         (Some(n), "ms") => Ok(Duration::from_millis(n)),
         (Some(n), "s") => Ok(Duration::from_secs(n)),
-        (Some(n), "m") => Ok(Duration::from_secs(n * 60)),
-        _ => Err(format!("`{text}` is not a time, expected one like 500ms, 20s or 2m")),
+        (Some(n), "m") => Ok(Duration::from_secs(n.saturating_mul(60))),
+        _ => Err(tr!("lab-not-a-duration", text = text)),
     }
 }
 
@@ -88,20 +105,21 @@ impl<'de> de::Visitor<'de> for ActionVisitor {
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(
-            "an action: a command line, `calm`, `still`, or a map with wait, meanwhile or shell",
+            "an action: a command, `calm`, `settle`, `still`, or a map such as `{shell: LINE}`",
         )
     }
 
     fn visit_str<E: de::Error>(self, line: &str) -> Result<Action, E> {
         match line {
             "calm" => Ok(Action::Calm),
+            "settle" => Ok(Action::Settle),
             "still" => Ok(Action::Still),
             line => Line::parse(line).map(Action::Run),
         }
     }
 
     fn visit_map<A: de::MapAccess<'de>>(self, mut map: A) -> Result<Action, A::Error> {
-        const KEYS: &[&str] = &["wait", "meanwhile", "shell"];
+        const KEYS: &[&str] = &["wait", "meanwhile", "shell", "reset", "try", "repeat", "answer"];
         let key = map.next_key::<String>()?.unwrap_or_default();
         let action = match key.as_str() {
             "wait" => {
@@ -109,16 +127,41 @@ impl<'de> de::Visitor<'de> for ActionVisitor {
             }
             "meanwhile" => Action::Meanwhile(map.next_value()?),
             "shell" => Action::Shell(map.next_value()?),
+            "reset" => Action::Reset(map.next_value()?),
+            "try" => Action::Try(map.next_value()?),
+            "answer" => Action::Answer(map.next_value()?),
+            "repeat" | "until" | "within" => return read_repeat(key, map),
             other => return Err(de::Error::unknown_variant(other, KEYS)),
         };
         match map.next_key::<String>()? {
-            Some(more) => Err(de::Error::custom(format!("`{more}` is too much beside `{key}`"))),
+            Some(more) => {
+                Err(de::Error::custom(tr!("lab-action-extra-key", extra = more, key = key)))
+            }
             None => Ok(action),
         }
     }
 }
 
-/// A check with `within` beside it.
+/// Reads `{repeat: [...], until: CHECK, within: 60s}`, whose first key has been read already.
+fn read_repeat<'de, A: de::MapAccess<'de>>(first: String, mut map: A) -> Result<Action, A::Error> {
+    let (mut actions, mut until, mut within) = (None, None, WITHIN);
+    let mut next = Some(first);
+    while let Some(key) = next {
+        match key.as_str() {
+            "repeat" => actions = Some(map.next_value()?),
+            "until" => until = Some(map.next_value()?),
+            "within" => {
+                within = duration(&map.next_value::<String>()?).map_err(de::Error::custom)?
+            }
+            other => return Err(de::Error::unknown_field(other, &["repeat", "until", "within"])),
+        }
+        next = map.next_key()?;
+    }
+    let actions = actions.ok_or_else(|| de::Error::missing_field("repeat"))?;
+    Ok(Action::Repeat(actions, until.ok_or_else(|| de::Error::missing_field("until"))?, within))
+}
+
+/// A check with an optional `within` key next to it.
 struct Wait(Check, Duration);
 
 impl<'de> Deserialize<'de> for Wait {
@@ -131,11 +174,19 @@ impl<'de> Deserialize<'de> for Wait {
 }
 
 impl Action {
-    /// Carries the action out.
+    /// Performs the action.
     pub fn act(&self, context: &Context) -> Result<(), String> {
         match self {
             Self::Run(line) => order(context, command(context, &line.0)?),
             Self::Calm => calm(context),
+            Self::Settle => settle(context),
+            Self::Reset(reset) => reset.run(context),
+            Self::Try(actions) => match act_all(actions, context) {
+                Err(why) if context.is_cancelled() => Err(why),
+                _ => Ok(()),
+            },
+            Self::Repeat(actions, until, within) => repeat(context, actions, until, *within),
+            Self::Answer(_) => Ok(()),
             Self::Still => still(context),
             Self::Wait(check, within) => wait(context, check, *within),
             Self::Meanwhile(line) => {
@@ -148,35 +199,44 @@ impl Action {
             }
             Self::Shell(line) => match context.now().shell(line)? {
                 shelled if shelled.status == 0 => Ok(()),
-                shelled => Err(format!(
-                    "`{line}` ended with {}: {}",
-                    shelled.status,
-                    shelled.output.trim()
+                shelled => Err(tr!(
+                    "lab-command-failed",
+                    line = line,
+                    status = shelled.status,
+                    output = shelled.output.trim()
                 )),
             },
         }
     }
 
-    /// What the step must have for this action.
+    /// Adds the questions and texts that this action refers to.
     pub fn needs(&self, needs: &mut Needs) {
-        if let Self::Wait(check, _) = self {
-            check.needs(needs);
+        match self {
+            Self::Wait(check, _) => check.needs(needs),
+            Self::Answer(answers) => needs.questions.extend(answers.keys().cloned()),
+            Self::Try(actions) => actions.iter().for_each(|action| action.needs(needs)),
+            Self::Repeat(actions, until, _) => {
+                until.needs(needs);
+                actions.iter().for_each(|action| action.needs(needs));
+            }
+            _ => {}
         }
     }
 }
 
-/// Has the world carry out a command.
+/// Runs a command in the world.
 pub fn order(context: &Context, command: Command) -> Result<(), String> {
     let shown = command.to_string();
     context.ask(command).map(drop).map_err(|why| format!("`{shown}`: {why}"))
 }
 
-/// How long a selector may find no machine: what the action before it caused is told a moment later.
-const MOMENT: Duration = Duration::from_secs(5);
+/// How long to retry a selector that matches no node. The events caused by the previous action can
+/// arrive slightly later.
+const SELECTOR_RETRY: Duration = Duration::from_secs(5);
 
-/// What the line asks for, of the machines that its selectors find.
+/// Parses the line and resolves its selectors.
 fn command(context: &Context, line: &str) -> Result<Command, String> {
-    let deadline = Instant::now() + MOMENT;
+    let deadline = Instant::now() + SELECTOR_RETRY;
     loop {
         let context = context.now();
         match context.command(line) {
@@ -188,7 +248,8 @@ fn command(context: &Context, line: &str) -> Result<Command, String> {
     }
 }
 
-/// Carries out actions one after another. What was before the nodes began anew is of no matter to those that follow.
+/// Performs actions in order. After `calm` or `settle`, `was:` selectors and `seen` checks refer to
+/// the cluster from that point on.
 pub fn act_all(actions: &[Action], context: &Context) -> Result<(), String> {
     let mut context = context.now();
     for action in actions {
@@ -196,15 +257,36 @@ pub fn act_all(actions: &[Action], context: &Context) -> Result<(), String> {
             return Err("cancelled".into());
         }
         action.act(&context)?;
-        if *action == Action::Calm {
+        if matches!(action, Action::Calm | Action::Settle) {
             context.start = context.stage.world();
         }
     }
     Ok(())
 }
 
-/// Waits until the check passes: looked at again whenever something happened, and now and then besides, since files and
-/// clients' answers change without an event.
+/// Repeats the actions until the check passes. A round may fail: only the final state counts.
+fn repeat(
+    context: &Context,
+    actions: &[Action],
+    until: &Check,
+    within: Duration,
+) -> Result<(), String> {
+    let deadline = Instant::now() + within;
+    while Instant::now() < deadline && !until.evaluate(&context.now()).passed {
+        match act_all(actions, context) {
+            _ if context.is_cancelled() => return Err("cancelled".into()),
+            Ok(()) => {}
+            Err(_) => {
+                let pause = Instant::now() + Duration::from_millis(100);
+                context.stage.changed(context.stage.world().seq, pause);
+            }
+        }
+    }
+    wait(context, until, Duration::ZERO)
+}
+
+/// Waits until the check passes. Re-evaluates it after every event, and also periodically, because
+/// files and client replies can change without an event.
 pub fn wait(context: &Context, check: &Check, within: Duration) -> Result<(), String> {
     let deadline = Instant::now() + within;
     loop {
@@ -218,7 +300,12 @@ pub fn wait(context: &Context, check: &Check, within: Duration) -> Result<(), St
         }
         if Instant::now() >= deadline {
             let (name, saw) = (check.kind.name(), super::text::plain_words(&result.saw));
-            return Err(format!("waited {} s for `{name}`. {saw}", within.as_secs()));
+            return Err(tr!(
+                "lab-wait-timeout",
+                seconds = within.as_secs(),
+                check = name,
+                saw = saw
+            ));
         }
         context
             .stage
@@ -226,10 +313,10 @@ pub fn wait(context: &Context, check: &Check, within: Duration) -> Result<(), St
     }
 }
 
-/// How long a world may take to become calm, even at classroom speed.
+/// How long the cluster may take to agree on a leader, even at classroom speed.
 const CALM: Duration = Duration::from_secs(90);
 
-/// At full speed the nodes find their leader at once.
+/// Replaces the cluster. The election runs at full speed so that the student need not wait.
 fn calm(context: &Context) -> Result<(), String> {
     let world = context.stage.world();
     let speed = world.speed;
@@ -240,6 +327,23 @@ fn calm(context: &Context) -> Result<(), String> {
     }
     all_follow(context)?;
     order(context, Command::Speed(speed))
+}
+
+/// Brings every node back and waits for a common leader. Unlike [`calm`], it keeps the logs and
+/// terms, so that consecutive steps describe the history of one cluster.
+fn settle(context: &Context) -> Result<(), String> {
+    let world = context.stage.world();
+    let stopped = world.raft.nodes.iter().filter(|(name, _)| !world.runs(name));
+    let revive = stopped.map(|(name, node)| {
+        (if node.alive { Command::Resume } else { Command::Start })(vec![name.clone()])
+    });
+    let thaw = world.frozen.then_some(Command::Thaw);
+    let heal = (!world.links.rules.is_empty()).then_some(Command::Heal(Links::All));
+    for command in revive.chain(heal).chain(thaw).chain([Command::Speed(1.0)]) {
+        order(context, command)?;
+    }
+    all_follow(context)?;
+    order(context, Command::Speed(world.speed))
 }
 
 fn all_follow(context: &Context) -> Result<(), String> {
@@ -253,21 +357,22 @@ fn all_follow(context: &Context) -> Result<(), String> {
             return Err("cancelled".into());
         }
         if Instant::now() >= deadline {
-            return Err(format!("the nodes found no common leader in {} s", CALM.as_secs()));
+            return Err(tr!("lab-no-common-leader", seconds = CALM.as_secs()));
         }
         context.stage.changed(world.seq, deadline);
     }
 }
 
-/// Whether the nodes have just begun.
+/// Returns true if the cluster has just been created.
 fn is_new(world: &World) -> bool {
     let is_new =
         |(name, node): (&Name, &Node)| world.runs(name) && node.term <= 1 && node.last() <= 1;
     world.raft.nodes.iter().all(is_new) && world.links.rules.is_empty() && !world.frozen
 }
 
-/// Time stands still and nothing is on its way, so that the next message on each link is the one that is waited for. What was
-/// under way is delivered, and so are the answers; what a dead machine would get is lost.
+/// Freezes the clocks and empties the links, so that the next message on each link is one that the
+/// student causes. Messages in flight and their replies are delivered, and messages to dead nodes
+/// are dropped.
 fn still(context: &Context) -> Result<(), String> {
     order(context, Command::Freeze)?;
     let (deadline, mut tried) = (Instant::now() + CALM, std::collections::BTreeSet::new());
@@ -276,18 +381,18 @@ fn still(context: &Context) -> Result<(), String> {
         let mut flying = world.links.flying.iter().map(|flying| &flying.message);
         let Some(next) = flying.find(|message| !tried.contains(&message.id)) else { return Ok(()) };
         if context.is_cancelled() || Instant::now() >= deadline {
-            return Err("there are still messages on their way".into());
+            return Err(tr!("lab-messages-in-flight"));
         }
         tried.insert(next.id.clone());
         let which = Which::Id(next.id.clone());
         let alive =
             world.processes.get(&next.to).is_some_and(crate::world::world_state::Process::is_alive);
-        // One that arrived in the same moment is gone as well.
+        // This fails harmlessly if the message has just arrived.
         let _ = context.ask(if alive { Command::Deliver(which) } else { Command::Drop(which) });
     }
 }
 
-/// Whether every node is up, all follow one leader in its term, and all have its log, committed.
+/// Returns true if all nodes are up, follow one leader in its term, and have committed its log.
 pub fn is_calm(world: &World) -> bool {
     let scene = Scene { now: world, start: world };
     let Some(leader) = scene.find("leader").ok().and_then(|name| world.raft.nodes.get(&name))

@@ -1,7 +1,6 @@
-//! A stage without a world: its picture is a fold over events that a script gives it.
+//! A stage for tests, whose state is built from scripted events.
 //!
-//! For proving checks, labs and sessions where no keeper is. Commands are noted, and answered from what the script
-//! prepared; nothing happens by itself.
+//! It records commands and answers them with prepared results. Nothing happens by itself.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -36,16 +35,16 @@ impl Fake {
         fake
     }
 
-    /// Lets something happen.
+    /// Emits an event.
     pub fn happen(&self, who: &str, what: What) {
         self.inside().happen(who, what);
         self.news.notify_all();
     }
 
-    /// Lets something happen, written as the journal writes it.
+    /// Emits an event given in the journal's JSON form.
     ///
     /// # Panics
-    /// If the text is no event.
+    /// Panics if the text is not an event.
     pub fn tell(&self, who: &str, what: &str) {
         self.happen(who, serde_json::from_str(what).unwrap_or_else(|e| panic!("{what}: {e}")));
     }
@@ -55,12 +54,12 @@ impl Fake {
         self.inside().answers.insert(command.into(), answer);
     }
 
-    /// Prepares what a shell line gives. Others are not found (127).
+    /// Prepares the result of a shell line. Other lines exit with 127 (not found).
     pub fn shells(&self, line: &str, output: &str, status: i32) {
         self.inside().shelled.insert(line.into(), Shelled { output: output.into(), status });
     }
 
-    /// The commands that came, in their text form.
+    /// Returns the commands received so far, in their text form.
     pub fn commands(&self) -> Vec<String> {
         self.inside().commands.clone()
     }

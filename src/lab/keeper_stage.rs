@@ -1,4 +1,4 @@
-//! The stage over a running keeper.
+//! The [`Stage`] of a running world, connected to its keeper (the supervisor process).
 
 use std::collections::VecDeque;
 use std::ffi::OsString;
@@ -12,16 +12,17 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 use super::stage::{Shelled, Stage};
+use super::text::tr;
 use crate::world::client::{Client, Update};
 use crate::world::{Command, Event, UNSEEN, What, World};
 
-/// How many events are kept for checks; a step at classroom speed makes a few dozen a second.
+/// The number of events kept for checks. A step at classroom speed produces a few dozen a second.
 const KEEP: usize = 50_000;
 
-/// How long the keeper may take to show the world.
-const HELLO: Duration = Duration::from_secs(10);
+/// How long to wait for the keeper's first snapshot.
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A stage over a running keeper. Shell lines run as children of this process.
+/// A stage connected to a keeper. Shell lines run as children of this process.
 pub struct Live {
     client: Client,
     seen: Arc<Seen>,
@@ -37,7 +38,7 @@ struct Seen {
 
 #[derive(Default)]
 struct Inside {
-    /// Copied only when something happens while somebody looks at it.
+    /// Copied on write, so an event causes a copy only while a reader holds the old state.
     world: Arc<World>,
     events: VecDeque<Arc<Event>>,
     there: bool,
@@ -45,26 +46,25 @@ struct Inside {
 }
 
 impl Live {
-    /// Connects to the keeper at `socket`; commands are asked for in the name of `by` (`check`, `lab`).
+    /// Connects to the keeper at `socket`. Commands are attributed to `by` (`check` or `lab`).
     ///
     /// # Errors
-    /// As of connecting, or `TimedOut` if the keeper does not show its world.
+    /// Returns the connection error, or `TimedOut` if the keeper sends no snapshot.
     pub fn connect(socket: &Path, by: &str) -> io::Result<Self> {
         let client = Client::connect(socket)?;
         let seen = Arc::new(Seen::default());
         let watching = seen.clone();
         client.watch(move |update| watching.take(update))?;
         let live = Self { client, seen, by: by.into(), inside: Vec::new() };
-        let there = live.seen.wait(Instant::now() + HELLO, |inside| inside.there || inside.gone);
+        let there =
+            live.seen.wait(Instant::now() + SNAPSHOT_TIMEOUT, |inside| inside.there || inside.gone);
         match there && !live.seen.inside().gone {
             true => Ok(live),
-            false => {
-                Err(io::Error::new(io::ErrorKind::TimedOut, "the keeper does not show its world"))
-            }
+            false => Err(io::Error::new(io::ErrorKind::TimedOut, tr!("lab-keeper-silent"))),
         }
     }
 
-    /// The words that lead into the world, for a process outside of it.
+    /// Sets the command prefix that enters the world, for a process that runs outside it.
     #[must_use]
     pub fn through(self, inside: Vec<OsString>) -> Self {
         Self { inside, ..self }
@@ -80,7 +80,7 @@ impl Seen {
         let mut inside = self.inside();
         match update {
             Update::Snapshot(world) => {
-                // What came after it comes again.
+                // The events after the snapshot will be sent again.
                 inside.events.retain(|event| event.seq <= world.seq);
                 (inside.world, inside.there) = (world.into(), true);
             }
@@ -90,7 +90,8 @@ impl Seen {
         self.news.notify_all();
     }
 
-    /// Waits until it is so or the keeper is gone, at most until `deadline`. Whether it is so.
+    /// Waits until the condition holds, the keeper exits or `deadline` passes. Returns the
+    /// condition.
     fn wait(&self, deadline: Instant, so: impl Fn(&Inside) -> bool) -> bool {
         let left = deadline.saturating_duration_since(Instant::now());
         let wait =
@@ -133,12 +134,12 @@ impl Stage for Live {
         let mut tell = Some(tell);
         let watched = self.client.watch_since(Some(seq), move |update| {
             seen.take(update);
-            // The first is the world as it was then.
+            // The first update is the snapshot at `seq`.
             tell.take().into_iter().for_each(|tell| drop(tell.send(seen.inside().world.clone())));
         });
         watched.ok()?;
         let then = then.recv().ok();
-        self.seen.wait(Instant::now() + HELLO, |inside| inside.world.seq >= now);
+        self.seen.wait(Instant::now() + SNAPSHOT_TIMEOUT, |inside| inside.world.seq >= now);
         then.filter(|world| world.seq == seq)
     }
 
@@ -155,10 +156,10 @@ impl Stage for Live {
     }
 }
 
-/// Runs `sh -c LINE` unseen, behind the words that lead to where, in a process group of its own, which is killed when the
-/// limit is over.
+/// Runs `sh -c LINE` behind the prefix `inside`, without recording it as a student's command. Kills
+/// its process group when the time limit expires.
 fn shell(inside: &[OsString], line: &str, limit: Duration) -> Result<Shelled, String> {
-    let failed = |e: io::Error| format!("`{line}` cannot be run: {e}");
+    let failed = |e: io::Error| tr!("lab-cannot-run", line = line, why = e);
     let (mut output, theirs) = io::pipe().map_err(failed)?;
     let unseen = format!("{UNSEEN}=1");
     let mut words =
@@ -167,7 +168,7 @@ fn shell(inside: &[OsString], line: &str, limit: Duration) -> Result<Shelled, St
     process.args(words).stdin(Stdio::null()).process_group(0);
     process.stdout(theirs.try_clone().map_err(failed)?).stderr(theirs);
     let mut child = process.spawn().map_err(failed)?;
-    // Its ends of the pipe must close with the child, so that reading ends.
+    // Close our copies of the pipe's write end, or the read would never finish.
     drop(process);
     let group = nix::unistd::Pid::from_raw(i32::try_from(child.id()).unwrap_or(0));
     let (read, done) = std::sync::mpsc::channel();
@@ -181,7 +182,7 @@ fn shell(inside: &[OsString], line: &str, limit: Duration) -> Result<Shelled, St
     let Ok(output) = done.recv_timeout(limit) else {
         let _ = nix::sys::signal::killpg(group, nix::sys::signal::Signal::SIGKILL);
         let _ = child.wait();
-        return Err(format!("`{line}` took longer than {} s", limit.as_secs()));
+        return Err(tr!("lab-command-timeout", line = line, seconds = limit.as_secs()));
     };
     let status = child.wait().map_err(failed)?;
     Ok(Shelled {
@@ -195,7 +196,7 @@ mod tests {
     use super::shell;
     use std::time::Duration;
 
-    /// A line's output, both streams in order, and its status come back; a signal is 128 + its number.
+    /// Both output streams are returned in order. A signal gives the status 128 + its number.
     #[test]
     fn a_shell_line_gives_output_and_status() {
         let ran = shell(&[], "echo out; echo err >&2; exit 3", Duration::from_secs(10)).unwrap();
@@ -203,10 +204,10 @@ mod tests {
         assert_eq!(shell(&[], "kill -9 $$", Duration::from_secs(10)).unwrap().status, 137);
     }
 
-    /// A line that does not end is ended, with everything that it started.
+    /// The timeout also kills background processes that the line started.
     #[test]
-    fn a_line_that_does_not_end_is_ended() {
+    fn a_line_is_killed_at_its_time_limit() {
         let said = shell(&[], "sleep 1000 & sleep 1000", Duration::from_millis(100)).unwrap_err();
-        assert!(said.contains("took longer"), "{said}");
+        assert!(said.contains("sleep 1000"), "{said}");
     }
 }

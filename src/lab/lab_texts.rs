@@ -1,4 +1,4 @@
-//! The texts of a lab in one language, put into it.
+//! Adds the texts of one language to a lab.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use serde::Deserialize;
 use super::check::question::Options;
 use super::course::{Lab, Step};
 use super::lint::Odd;
-use super::text::{Lang, Text};
+use super::text::{Lang, Text, tr};
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -46,7 +46,7 @@ struct QuestionTexts {
     against: String,
 }
 
-/// Puts one language's texts into the lab.
+/// Adds the texts of one language to the lab.
 pub fn translate(lab: &mut Lab, lang: Lang, texts: TextsFile) -> Result<(), Odd> {
     lab.title.set(lang, &texts.title);
     lab.about.set(lang, &texts.about);
@@ -55,22 +55,17 @@ pub fn translate(lab: &mut Lab, lang: Lang, texts: TextsFile) -> Result<(), Odd>
     for (id, texts) in texts.steps {
         let known: Vec<_> = lab.steps.iter().map(|step| step.id.clone()).collect();
         let Some(step) = lab.steps.iter_mut().find(|step| step.id == id) else {
-            return Err(Odd::new(
-                "",
-                &id,
-                format!("there is no step `{id}`, expected one of: {}", known.join(", ")),
-            ));
+            let what = tr!("lab-unknown-step", step = id, names = known.join(", "));
+            return Err(Odd::new("", &id, what).suggesting(known.iter().map(String::as_str)));
         };
         step.title.set(lang, &texts.title);
         step.goal.set(lang, &texts.goal);
         step.debrief.set(lang, &texts.debrief);
-        // What one finds out oneself needs none.
+        // Commands that the student must work out need no description.
         let commands = step.lines.iter().filter(|line| !line.exercise).count();
         if !(commands..=step.lines.len()).contains(&texts.lines.len()) {
-            let what = format!(
-                "step `{id}` has {} texts under `do` for {commands} commands",
-                texts.lines.len()
-            );
+            let what =
+                tr!("lab-do-count", step = id, texts = texts.lines.len(), commands = commands);
             return Err(Odd::new("", &id, what));
         }
         step.lines.iter_mut().zip(&texts.lines).for_each(|(line, text)| line.about.set(lang, text));
@@ -106,12 +101,14 @@ fn translate_questions(
             return Err(Odd::new(
                 "",
                 odd,
-                format!("question `{}` has no choice `{odd}`", question.id),
+                tr!("lab-unknown-option", question = question.id, option = odd),
             ));
         }
     }
     match texts.keys().next() {
-        Some(odd) => Err(Odd::new("", odd, format!("step `{}` has no question `{odd}`", step.id))),
+        Some(odd) => {
+            Err(Odd::new("", odd, tr!("lab-question-not-in-step", step = step.id, question = odd)))
+        }
         None => Ok(()),
     }
 }

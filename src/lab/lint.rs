@@ -1,7 +1,7 @@
-//! What is wrong with a lab whose files can be read: a step without checks, a text that is missing, and words that stand for nothing,
-//! such as `{kee}` where the variable is `key`, `who: boss`, `kill n9` among three nodes.
+//! Finds errors in a lab whose files parse: a step without checks, a missing text, or a name that
+//! refers to nothing, such as `{kee}` for the variable `key`, or `kill n9` with three nodes.
 //!
-//! Such words are looked for in the file as it is written, for a hole may stand in any of its strings.
+//! Names are checked in the raw YAML, because any string can contain a placeholder.
 
 use std::collections::BTreeSet;
 
@@ -11,26 +11,30 @@ use super::check::Needs;
 use super::check::question::{Options, Question};
 use super::course::{Lab, Step};
 use super::selector::{SELECTORS, each_machine, is_selector};
-use super::text::{Lang, Text};
+use super::text::{Lang, Text, tr};
 use super::vars;
+use crate::world::command::near;
 use crate::world::{Command, SERVERS};
 
 /// Keys whose values are machines or their processes.
 const MACHINES: &[&str] = &["who", "from", "to", "node", "on", "not", "term", "term_above"];
-/// Keys whose values are places, if they begin with a slash.
+/// Keys whose values are paths, if they begin with a slash.
 const PLACES: &[&str] = &["at", "by", "branches", "has", "lacks"];
-/// Keys whose values are commands of `lab`, and those whose values are a shell's lines.
+/// Keys whose values are `lab` commands, and keys whose values are shell lines.
 const COMMANDS: &[&str] = &["setup", "make", "meanwhile"];
-const LINES: &[&str] = &["do", "solve", "type", "look", "shell", "run"];
-/// What stands in every world's root and is not empty.
+const LINES: &[&str] = &["do", "solve", "type", "look", "shell", "run", "fix"];
+/// The top-level directories that exist and have contents in every world.
 const FILLED: &[&str] = &[
     "bin", "dev", "etc", "home", "lib", "opt", "proc", "root", "run", "sbin", "sys", "tmp", "usr",
     "var",
 ];
 
-/// A word of a file that must not stand there.
+/// The verbs that are reported as mistakes unless a step uses or allows them.
+const ALLOWABLE: &[&str] = &["cut", "hold", "drop", "pause", "freeze"];
+
+/// An invalid word in a lab file.
 pub struct Odd {
-    /// The step in which it stands; empty for any.
+    /// The step that contains it, or empty if unknown.
     pub step: String,
     pub word: String,
     /// What is wrong with it and what was expected.
@@ -41,9 +45,17 @@ impl Odd {
     pub fn new(step: &str, word: &str, what: impl Into<String>) -> Self {
         Self { step: step.into(), word: word.into(), what: what.into() }
     }
+
+    /// Adds a suggestion if one of the valid `names` resembles the word.
+    pub(super) fn suggesting<'a>(mut self, names: impl Iterator<Item = &'a str>) -> Self {
+        if let Some(name) = near(self.word.trim_matches(['{', '}']), names) {
+            self.what += &format!("; {}", tr!("lab-did-you-mean", name = name));
+        }
+        self
+    }
 }
 
-/// A string of a file, with its key and the key above that.
+/// A string in a file, with its key and its parent's key.
 struct Leaf<'a> {
     above: &'a str,
     key: &'a str,
@@ -61,49 +73,56 @@ fn leaves<'a>(above: &'a str, key: &'a str, value: &'a Value) -> Vec<Leaf<'a>> {
     }
 }
 
-/// The first hole in a file that stands for nothing. `names` may stand in holes.
+/// Returns the first placeholder in a file that is neither in `names` nor a selector.
 pub fn odd_hole(file: &Value, names: &BTreeSet<&str>, nodes: usize) -> Option<Odd> {
-    // What a mistake's own condition saw is `{saw:who}`.
-    let stands =
-        |hole: &str| names.contains(hole.trim_start_matches("saw:")) || is_selector(hole, nodes);
+    // A value that a mistake's condition observed is written `{saw:who}`.
+    let is_known = |hole: &str| {
+        names.contains(hole)
+            || names.contains(hole.trim_start_matches("saw:"))
+            || is_selector(hole, nodes)
+    };
     let leaves = leaves("", "", file);
-    let hole = leaves.iter().flat_map(|leaf| holes(leaf.text)).find(|hole| !stands(hole))?;
-    let names = names.iter().copied().collect::<Vec<_>>().join(", ");
-    let what = format!("`{{{hole}}}` stands for nothing, expected {SELECTORS} or one of: {names}");
-    Some(Odd::new("", &format!("{{{hole}}}"), what))
+    let hole = leaves.iter().flat_map(|leaf| holes(leaf.text)).find(|hole| !is_known(hole))?;
+    let names = || names.iter().copied().filter(|name| !name.starts_with("saw:"));
+    let (word, list) = (format!("{{{hole}}}"), names().collect::<Vec<_>>().join(", "));
+    let what = tr!("lab-unknown-placeholder", word = word, selectors = SELECTORS, names = list);
+    Some(Odd::new("", &word, what).suggesting(names().chain(SELECTORS.split(", "))))
 }
 
-/// The first machine, process or place in a `lab.yaml` that the lab does not have.
+/// Returns the first machine, process or path in a `lab.yaml` that the lab does not have.
 pub fn odd_name(file: &Value, nodes: usize) -> Option<Odd> {
     let leaves = leaves("", "", file);
     let done = leaves.iter().filter(|leaf| [COMMANDS, LINES].concat().contains(&leaf.key));
-    let lab = Has { nodes, done: done.map(|leaf| leaf.text).collect::<Vec<_>>().join("\n") };
-    leaves.iter().filter(|leaf| leaf.above != "vars").find_map(|leaf| lab.odd(leaf))
+    let lab = Names { nodes, done: done.map(|leaf| leaf.text).collect::<Vec<_>>().join("\n") };
+    // The keys under `vars`, and under `answer` in an older lab's `solve`, are the author's own.
+    let is_free =
+        |leaf: &Leaf<'_>| leaf.above == "vars" || leaf.above == "answer" && leaf.key != "node";
+    leaves.iter().filter(|leaf| !is_free(leaf)).find_map(|leaf| lab.odd(leaf))
 }
 
-/// The commands of `lab` in a shell's line.
+/// Returns the `lab` commands in a shell line.
 fn lab_commands<'a>(key: &str, line: &'a str) -> Vec<&'a str> {
     let parts = line.split(['&', ';', '|', '\n']).filter(|_| LINES.contains(&key));
     parts.filter_map(|part| part.trim().strip_prefix("lab ")).collect()
 }
 
-/// What a lab has.
-struct Has {
+/// The machines and paths that a lab provides.
+struct Names {
     nodes: usize,
-    /// All that is carried out in it, which makes its places and containers.
+    /// The text of all its commands, which create its paths and containers.
     done: String,
 }
 
-impl Has {
+impl Names {
     fn odd(&self, Leaf { above, key, text }: &Leaf<'_>) -> Option<Odd> {
         let word = match *key {
             "not" if *text == "leader" => {
-                let what = "the leader is always the leader: `was:leader` is the one of before";
+                let what = tr!("lab-not-leader");
                 return Some(Odd::new("", text, what));
             }
             _ if text.starts_with('/') => {
                 let is_place = PLACES.contains(key) || (*above, *key) == ("file", "path");
-                let what = || format!("nothing that this lab does makes `{text}`");
+                let what = || tr!("lab-unknown-path", path = text);
                 return (is_place && !self.makes(text)).then(|| Odd::new("", text, what()));
             }
             key if MACHINES.contains(&key) => (!self.names(text)).then(|| (*text).to_owned()),
@@ -118,18 +137,19 @@ impl Has {
                     .find_map(|line| each_machine(line.parse::<Command>().ok()?, &check).err())
             }
         }?;
-        let machines = if self.nodes > 0 {
-            format!("{SELECTORS}, n1 to n{}, ", self.nodes)
-        } else {
-            String::new()
+        let nodes = match self.nodes {
+            0 => String::new(),
+            count => format!("{SELECTORS}, n1…n{count}, "),
         };
-        let what = format!(
-            "this lab has no `{word}`, expected {machines}server1 to server{SERVERS}, or a process"
+        let what = tr!(
+            "lab-unknown-machine",
+            word = word,
+            names = format!("{nodes}server1…server{SERVERS}")
         );
-        Some(Odd::new("", &word, what))
+        Some(Odd::new("", &word, what).suggesting(nodes.split(", ")))
     }
 
-    /// Whether the word is a machine or a process, or may become one.
+    /// Returns true if the word names a machine or a process that exists or may be created.
     fn names(&self, word: &str) -> bool {
         let one_of =
             |word: &str, kind: &str, most: usize| (1..=most).any(|i| word == format!("{kind}{i}"));
@@ -148,19 +168,20 @@ impl Has {
         }
     }
 
-    /// Whether the first two names of a place are there, or stand somewhere in what is done: `mkdir /srv/disk{1,2}`.
+    /// Returns true if the path always exists, or if its first two components appear in the lab's
+    /// commands. Trailing digits are ignored because of `mkdir /srv/disk{1,2}`.
     fn makes(&self, place: &str) -> bool {
         let mut names = place.split(['/', '=']).filter(|name| !name.is_empty()).take(2).peekable();
         let plain = |name: &str| name.trim_end_matches(char::is_numeric).to_owned();
         let words =
             self.done.split(|c: char| !c.is_alphanumeric() && !"_-.".contains(c)).map(plain);
-        let stands =
+        let is_known =
             |name: &str| name.contains('{') || words.clone().any(|word| word == plain(name));
-        names.peek().is_none_or(|first| FILLED.contains(first)) || names.all(stands)
+        names.peek().is_none_or(|first| FILLED.contains(first)) || names.all(is_known)
     }
 }
 
-/// The names in the holes of a text. `${HOME}`, `{a,b}` and `{ print }` are the shell's.
+/// Returns the placeholder names in a text. `${HOME}`, `{a,b}` and `{ print }` are shell syntax.
 pub fn holes(text: &str) -> impl Iterator<Item = &str> {
     text.match_indices('{').filter_map(|(open, _)| {
         let name = text[open + 1..].split_once('}')?.0;
@@ -173,71 +194,67 @@ pub fn holes(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Two steps of one name, which no text can tell apart.
+/// Finds two steps with the same id, whose texts could not be distinguished.
 pub fn twice(lab: &Lab) -> Option<Odd> {
     let ids = || lab.steps.iter().map(|step| &step.id);
     let (_, id) = ids().enumerate().find(|(i, id)| ids().take(*i).any(|other| other == *id))?;
-    Some(Odd::new("", id, format!("two steps are called `{id}`")))
+    Some(Odd::new("", id, tr!("lab-duplicate-step", step = id)))
 }
 
-/// What a reader of one file alone cannot see: names that are used but not given, or given twice, and texts that no language has.
+/// Checks the rules that involve several files or fields: undefined names, and texts that are
+/// missing in every language.
 pub fn examine(lab: &Lab) -> Result<(), Odd> {
     if lab.steps.is_empty() {
-        return Err(Odd::new("", "steps", "a lab needs at least one step"));
+        return Err(Odd::new("", "steps", tr!("lab-no-steps")));
     }
     for step in &lab.steps {
         let (id, needs) = (&step.id, needs(step));
         let bad = |word: &str, what: String| Err(Odd::new(id, word, what));
         if step.checks.is_empty() {
-            return bad("checks", "a step needs at least one check".into());
+            return bad("checks", tr!("lab-no-checks"));
         }
-        if step.lines.is_empty() {
-            return bad("checks", "a step needs `do` or `solve`".into());
+        if step.lines.is_empty() && step.solution.is_empty() {
+            return bad("checks", tr!("lab-no-commands"));
         }
         let known: Vec<_> = step.predict.iter().map(|q| q.id.as_str()).collect();
         if let Some(odd) = needs.questions.iter().find(|q| !known.contains(&q.as_str())) {
             let known = known.join(", ");
-            return bad(
-                odd,
-                format!("there is no question `{odd}` in this step, expected one of: {known}"),
-            );
+            return bad(odd, tr!("lab-unknown-question", question = odd, names = known));
         }
         if let Some(q) = step.predict.iter().find(|question| !can_be_chosen(lab, question)) {
-            return bad(
-                &q.is,
-                format!("the answer `{}` of `{}` is none of its options", q.is, q.id),
-            );
+            return bad(&q.is, tr!("lab-answer-not-an-option", answer = q.is, question = q.id));
         }
         if let Some(busy) = step.afters().find(|check| !check.only_watches()) {
             let name = busy.kind.name();
-            return bad(
-                "after",
-                format!(
-                    "`after` must look at the world's picture or its events, and `{name}` asks"
-                ),
-            );
+            return bad("after", tr!("lab-after-queries", check = name));
         }
-        let texts = [
-            (&step.title, "text `title`"),
-            (&step.goal, "text `goal`"),
-            (&step.debrief, "text `debrief`"),
-        ];
+        let texts = [(&step.title, "title"), (&step.goal, "goal"), (&step.debrief, "debrief")];
         let none = Text::default();
-        let hint = (step.hints.first().unwrap_or(&none), "hint");
+        let hint = (step.hints.first().unwrap_or(&none), "hints");
         if let Some((_, what)) = texts.into_iter().chain([hint]).find(|(text, _)| text.is_empty()) {
-            return bad(&format!("id: {id}"), format!("step `{id}` has no {what} in any language"));
+            return bad(&format!("id: {id}"), tr!("lab-step-text-missing", step = id, text = what));
         }
         if let Some(q) = step.predict.iter().find(|q| q.ask.is_empty()) {
-            return bad(&q.id, format!("question `{}` has no text `ask`", q.id));
+            return bad(&q.id, tr!("lab-question-text-missing", question = q.id));
         }
         if let Some(key) = needs.says.iter().find(|key| !step.says.contains_key(*key)) {
-            return bad(key, format!("no language says `{key}` in the texts of step `{id}`"));
+            return bad(key, tr!("lab-message-missing", key = key, step = id));
+        }
+        let mut hints = step.predict.iter().flat_map(|question| &question.hints);
+        if let Some(number) = hints.find(|number| !(1..=step.hints.len()).contains(number)) {
+            return bad("hints", tr!("lab-unknown-hint", step = id, number = number));
+        }
+        if step.mistakes.iter().any(|mistake| mistake.restart && mistake.fix.is_some()) {
+            return bad("restart", tr!("lab-fix-and-restart"));
+        }
+        if let Some(verb) = step.allow.iter().find(|verb| !ALLOWABLE.contains(&verb.as_str())) {
+            return bad(verb, tr!("lab-unknown-allow", word = verb, names = ALLOWABLE.join(", ")));
         }
     }
     Ok(())
 }
 
-/// Whether the right answer is one of the choices, for whichever student.
+/// Returns true if the right answer is one of the options for every student.
 fn can_be_chosen(lab: &Lab, question: &Question) -> bool {
     if question.is.is_empty() {
         return question.answer.is_some();
@@ -255,7 +272,7 @@ fn needs(step: &Step) -> Needs {
     let mut needs = Needs::default();
     let made = step.mistakes.iter().flat_map(|m| &m.make);
     step.checks.iter().chain(&step.ready).for_each(|check| check.needs(&mut needs));
-    step.setup.iter().chain(made).for_each(|action| action.needs(&mut needs));
+    step.setup.iter().chain(made).chain(&step.solution).for_each(|action| action.needs(&mut needs));
     step.afters().for_each(|check| check.needs(&mut needs));
     for mistake in &step.mistakes {
         mistake.when.needs(&mut needs);
@@ -264,7 +281,7 @@ fn needs(step: &Step) -> Needs {
     needs
 }
 
-/// What a lab lacks in a language, as paths of texts: `steps.meet.goal`.
+/// Returns the texts that a lab lacks in a language, as paths such as `steps.meet.goal`.
 pub fn missing_texts(lab: &Lab, lang: Lang) -> Vec<String> {
     let mut missing = Vec::new();
     let mut need = |text: &Text, path: String| {

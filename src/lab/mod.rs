@@ -1,46 +1,54 @@
-//! # The course is data
+//! The lab engine: loads labs from YAML, runs them for a student, and checks the result.
 //!
-//! YAML in, steps, checks and marks out. A lab is a folder with a `lab.yaml` (what happens) and texts in each language
-//! (what is said); the engine here knows no lab by name, and a lab needs no code. It acts upon the world by
-//! `Command`s and judges by what the system shows: the `World`, the events, the client port, the logs on disk.
+//! A lab is a folder with a `lab.yaml` (its behaviour) and one text file per language. The engine
+//! has no code for any particular lab. It acts on the world with `Command`s and shell lines, and it
+//! judges a step by the world's state, its events, the client port and the files on disk.
 //!
-//! Read in this order:
+//! Suggested reading order:
 //!
-//! * [`course`]: what a [`Lab`] and a [`Step`] are. [`lab_yaml`] reads them, `lab_texts` gives them their words, and [`lint`] finds what is
-//!   wrong with them.
-//! * [`typing`]: the commands of a step. [`solve`]: a machine carries them out.
-//! * [`text`], [`vars`]: words in two languages, and the student's own names and numbers in them.
-//! * [`selector`], [`pattern`]: how a lab names a machine that it cannot know (`leader`), and events.
-//! * [`check`]: the kinds of checks, each a small module; a check speaks. In it [`check::question`]: what is predicted, and how it came out. [`right_answer`]: what happened, as the answer to a question.
-//! * [`action`]: what a lab does itself.
-//! * [`stage`]: the world as a lab sees it; [`keeper_stage`] over a keeper, `fake_stage` over scripted events.
-//! * [`session`]: the life of a lab under a student's hands, off the screen's thread. [`progress`]: what stays of it.
-//! * [`evidence`], [`sealed_log`]: what a passed step was judged from, and the sealed book of all that was passed.
-//! * [`prove`]: the machine does every lab: untouched it fails, solved it passes, each mistake is answered. [`record`]: what an author did, as a draft.
+//! * [`course`] defines a [`Lab`] and a [`Step`]. [`lab_yaml`] loads them, `lab_texts` adds the
+//!   translations, `legacy` converts older files, and [`lint`] reports errors in them.
+//! * [`check`] has the kinds of checks, and [`check::question`] the prediction questions.
+//! * [`action`] has the actions that set up a step. [`typing`] has the commands that a student
+//!   types, and [`solve`] runs them automatically.
+//! * `diagnosis` recognises mistakes, and [`remedy`] says how to recover from them.
+//! * [`text`] and [`vars`] hold translated texts and each student's own values.
+//! * [`selector`] names a node by its role, and [`pattern`] matches events.
+//! * [`stage`] is the engine's interface to the world. [`keeper_stage`] implements it for a running
+//!   world, and `fake_stage` for tests.
+//! * [`session`] is the state machine that guides a student through a lab. [`progress`] stores the
+//!   result.
+//! * [`evidence`] records what a passed step was judged from, and [`sealed_log`] stores those
+//!   records in a hash chain.
+//! * [`prove`] tests a lab automatically. [`record`] turns an author's shell session into a draft.
 //!
-//! What a screen needs: [`Course::built_in`], [`Session::open`], [`session::View`] and its methods.
-//!
-//! Left out: the report and the marks, which are functions of the [`sealed_log`] (`crate::report`).
+//! The screen needs only [`Course`], [`Session::open`] and [`View`]. Reports and grades are
+//! computed from the [`sealed_log`] in `crate::report`.
 
 pub mod action;
 pub mod check;
 pub mod course;
+mod diagnosis;
 pub mod evidence;
 #[cfg(test)]
 mod fake_stage;
 pub mod keeper_stage;
 mod lab_texts;
 pub mod lab_yaml;
+mod legacy;
 pub mod lint;
 pub mod pattern;
 pub mod progress;
 pub mod prove;
 pub mod record;
+pub mod remedy;
+mod reset;
 pub mod right_answer;
 pub mod sealed_log;
 pub mod selector;
 pub mod session;
 pub mod solve;
+mod source;
 pub mod stage;
 pub mod text;
 pub mod typing;
@@ -53,5 +61,5 @@ pub use session::{Session, View};
 pub use stage::Stage;
 pub use text::{Lang, Message, Text};
 
-/// The JSON Schema of `lab.yaml`, for completion and red lines in an editor. What the reader refuses for its form, it refuses.
+/// The JSON Schema of `lab.yaml`, for completion and validation in an editor.
 pub const SCHEMA: &str = include_str!("../../labs/schema.json");

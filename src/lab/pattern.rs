@@ -1,16 +1,17 @@
-//! Patterns of events.
+//! Event patterns.
 //!
-//! A pattern is a part of an event as the journal writes it: `{who: n1, raft: {state: {role: leader}}}`. It fits an
-//! event when everything that it names is there and equal; what it does not name may be anything. Three kinds of words
-//! have a meaning of their own:
+//! A pattern is part of an event in the journal's form: `{who: n1, raft: {state: {role: leader}}}`.
+//! It matches an event if every field that it names is present and equal. Three kinds of strings
+//! are special:
 //!
-//! * `$c`: anything that is there (not null), but the same thing wherever `$c` stands again, in this pattern and in later ones. Thus "*a node
-//!   became candidate and the same node became leader in the same term*" is two patterns that share `$c` and `$t`;
-//! * a selector of a machine (`leader`, `was:leader`, `follower:2`) where the event names a machine (`who`, `from`, `to`, …);
-//! * `*part*other*`: a text that has these parts in it, one after another; `*part`: one that ends with it.
+//! * `$c` matches any value except null, and must match the same value everywhere else. "A node
+//!   became a candidate and then the leader of the same term" is two patterns that share `$c` and
+//!   `$t`.
+//! * A selector (`leader`, `was:leader`) is resolved in fields that name a machine, such as `who`.
+//! * `*part*other*` matches a text that contains these parts in order. `*part` matches a suffix.
 //!
-//! A pattern for a list fits when each of its items fits one of the list's. Left out: numbers are equal or not, never
-//! compared; a rule that needs more than that is a check of its own.
+//! A list pattern matches if each of its items matches some item of the list. Numbers can only be
+//! tested for equality.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -18,13 +19,14 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 
+use super::text::tr;
 use crate::world::event::lived;
 use crate::world::{Event, What};
 
-/// The first word of a pattern that no event has in its place. The types of events know their own names, and serde tells them to who
-/// reads an event along the pattern's words.
-fn odd(pattern: &Value) -> Option<String> {
-    ways(pattern).iter().find_map(|way| {
+/// Returns an error for the first word of a pattern that no event has at that position. Each path
+/// through the pattern is deserialized as an event, so serde supplies the valid names.
+fn unknown_word(pattern: &Value) -> Option<String> {
+    leaf_paths(pattern).iter().find_map(|way| {
         let mut field = None;
         let read =
             serde_ignored::deserialize::<_, _, What>(way, |path| field = Some(path.to_string()));
@@ -32,36 +34,38 @@ fn odd(pattern: &Value) -> Option<String> {
         if let Some((word, names)) =
             said.strip_prefix("unknown variant `").and_then(|said| said.split_once("`, "))
         {
-            // `$r` binds, and `{role}` is the student's own.
+            // `$r` is a binding and `{role}` is a placeholder.
             let is_name = !word.starts_with('$') && !word.contains('{');
-            return is_name
-                .then(|| format!("no event has `{word}` here, {}", names.replace('`', "")));
+            return is_name.then(|| {
+                tr!("lab-unknown-event-word", word = word) + ", " + &names.replace('`', "")
+            });
         }
-        field
-            .map(|path| format!("no event has `{}` here", path.rsplit('.').next().unwrap_or(&path)))
+        field.map(|path| {
+            tr!("lab-unknown-event-word", word = path.rsplit('.').next().unwrap_or(&path))
+        })
     })
 }
 
-/// The pattern's leaves, each with the way to it alone.
-fn ways(pattern: &Value) -> Vec<Value> {
+/// Splits a pattern into one single-path pattern for each leaf.
+fn leaf_paths(pattern: &Value) -> Vec<Value> {
     match pattern {
         Value::Object(map) if !map.is_empty() => {
             let field = |(name, part): (&String, &Value)| {
                 let name = name.clone();
-                ways(part)
+                leaf_paths(part)
                     .into_iter()
                     .map(move |way| Value::Object([(name.clone(), way)].into_iter().collect()))
             };
             map.iter().flat_map(field).collect()
         }
         Value::Array(items) if !items.is_empty() => {
-            items.iter().flat_map(ways).map(|way| Value::Array(vec![way])).collect()
+            items.iter().flat_map(leaf_paths).map(|way| Value::Array(vec![way])).collect()
         }
         leaf => vec![leaf.clone()],
     }
 }
 
-/// What `$names` stand for.
+/// The values bound to `$names`.
 pub type Bound = BTreeMap<String, Value>;
 
 /// A part of an event.
@@ -92,18 +96,17 @@ impl<'de> Deserialize<'de> for Pattern {
         let mut map = serde_json::Map::deserialize(from)?;
         let who = map.remove("who");
         if let Some(odd) = map.keys().find(|key| !FAMILIES.contains(&key.as_str())) {
-            return Err(de::Error::custom(format!(
-                "`{odd}` is not a kind of event, expected `who` and one of {}",
-                FAMILIES.join(", ")
+            return Err(de::Error::custom(tr!(
+                "lab-unknown-event",
+                word = odd,
+                names = FAMILIES.join(", ")
             )));
         }
         if map.len() > 1 {
-            return Err(de::Error::custom(
-                "an event is of one kind, expected one key beside `who`",
-            ));
+            return Err(de::Error::custom(tr!("lab-event-two-kinds")));
         }
         let what = Value::Object(map);
-        match odd(&what) {
+        match unknown_word(&what) {
             Some(odd) => Err(de::Error::custom(odd)),
             None => Ok(Self { who, what }),
         }
@@ -111,8 +114,8 @@ impl<'de> Deserialize<'de> for Pattern {
 }
 
 impl Pattern {
-    /// The pattern with each of its words replaced: selectors by machines, holes by the student's own values. `None` if a
-    /// selector finds no machine now; then the pattern fits nothing.
+    /// Resolves the selectors and placeholders in the pattern. Returns `None` if a selector matches
+    /// no node, in which case the pattern matches nothing.
     pub fn resolved(&self, words: &dyn Words) -> Option<Self> {
         let who = match &self.who {
             Some(who) => Some(replaced("who", who, words)?),
@@ -121,7 +124,7 @@ impl Pattern {
         Some(Self { who, what: replaced("", &self.what, words)? })
     }
 
-    /// What `$names` stand for if the pattern fits an event by `who` that tells `what`, given what they stood for before.
+    /// Matches an event, and returns `bound` extended with the new bindings.
     fn fits<'a>(
         &self,
         who: &str,
@@ -138,64 +141,67 @@ impl Pattern {
     }
 }
 
-/// How far a row of patterns was seen: each in a later event than the one before.
+/// The result of searching for a sequence of patterns.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Seen {
-    /// How many of the patterns, from the first on, were seen in order.
+    /// The number of leading patterns that matched in order.
     pub reached: usize,
-    /// What the `$names` stand for on the longest way.
+    /// The bindings of the longest match.
     pub bound: Bound,
-    /// `seq` of the last event on that way,
+    /// The `seq` of the last event of that match.
     pub at: u64,
-    /// and its wall time.
+    /// The wall time of that event.
     pub time: u64,
-    /// Whether all of it was seen, but something that must never be seen as well.
+    /// Whether the sequence matched but a `never` pattern matched too.
     pub spoiled: bool,
 }
 
-/// A row of events to look for.
+/// A sequence of events to search for.
 #[derive(Debug, Clone, PartialEq, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Row {
     /// Each in a later event than the one before.
     pub events: Vec<Pattern>,
-    /// Each somewhere, before or after: for what different reporters tell, whose order says nothing.
+    /// Patterns that match at any time. Use them for events from different processes, whose order
+    /// in the journal is arbitrary.
     #[serde(default)]
     pub also: Vec<Pattern>,
-    /// None of these anywhere.
+    /// Patterns that must not match any event.
     #[serde(default)]
     pub never: Vec<Pattern>,
-    /// All while time stood still, without a thaw between.
+    /// Whether all the events must occur during a single freeze.
     #[serde(default)]
     pub frozen: bool,
 }
 
 impl Row {
-    /// How many events are to be seen.
+    /// Returns the number of events that must match.
     pub fn len(&self) -> usize {
         self.events.len() + self.also.len()
     }
 
-    /// Whether no event is to be seen.
+    /// Returns true if no event has to match.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The row with each word replaced as of [`Pattern::resolved`]; `None` if an event of it cannot be now.
+    /// Applies [`Pattern::resolved`] to each pattern. Returns `None` if a required one cannot
+    /// match.
     pub fn resolved(&self, words: &dyn Words) -> Option<Self> {
         let all = |patterns: &[Pattern]| {
             patterns.iter().map(|p| p.resolved(words)).collect::<Option<Vec<_>>>()
         };
-        // What nothing stands for now cannot have happened.
+        // A `never` pattern whose selector matches no node cannot have occurred.
         let never = self.never.iter().filter_map(|p| p.resolved(words)).collect();
         Some(Self { events: all(&self.events)?, also: all(&self.also)?, never, ..*self })
     }
 
-    /// Looks for the row among `events`, before which the world was `frozen` or not; every `$name` is the same thing throughout.
+    /// Searches `events` for the sequence. `frozen` is the state of the clock before the first
+    /// event.
     pub fn search<E: AsRef<Event>>(&self, events: &[E], frozen: bool) -> Seen {
         let best = Seen { reached: 0, bound: Bound::new(), at: 0, time: 0, spoiled: false };
         let events: Vec<&Event> = lived(events).map(AsRef::as_ref).collect();
-        let told = events.iter().map(|_| OnceCell::new()).collect();
+        let json = events.iter().map(|_| OnceCell::new()).collect();
         let fitting = vec![OnceCell::new(); self.len() + self.never.len()];
         let mut still = frozen.then_some(0);
         let still = events.iter().map(|event| {
@@ -205,30 +211,33 @@ impl Row {
             still.into()
         });
         let still = still.collect();
-        let mut search = Search { row: self, events, still, told, fitting, best, budget: BUDGET };
+        let mut search = Search { row: self, events, still, json, fitting, best, budget: BUDGET };
         search.walk(0, 0, 0, &Bound::new());
         search.best
     }
 }
 
-/// How many comparisons a search may cost; far above what a lab's step needs, so that a bad pattern cannot hang.
+/// The limit on comparisons in one search, so that a bad pattern cannot hang. Real steps need far
+/// fewer.
 const BUDGET: usize = 2_000_000;
 
 struct Search<'a> {
     row: &'a Row,
     events: Vec<&'a Event>,
-    /// Since when time stood still at each event; null where it ran.
+    /// For each event, the `seq` at which the current freeze began, or null if the clocks were
+    /// running.
     still: Vec<Value>,
-    /// What each event tells, as the journal writes it; written out when first asked for.
-    told: Vec<OnceCell<Value>>,
-    /// The events that each pattern of the row fits by itself; found out when first asked for.
+    /// The JSON form of each event, computed on first use.
+    json: Vec<OnceCell<Value>>,
+    /// The events that each pattern matches in isolation, computed on first use.
     fitting: Vec<OnceCell<Vec<usize>>>,
     best: Seen,
     budget: usize,
 }
 
 impl Search<'_> {
-    /// Goes on from `reached` patterns with the events from number `from` on; `last` was the last of the row proper.
+    /// Continues a match of `reached` patterns at event `from`. `last` is the last ordered event
+    /// matched.
     fn walk(&mut self, reached: usize, from: usize, last: usize, bound: &Bound) -> bool {
         if reached == self.row.len() {
             self.best.spoiled = self.is_spoiled(bound);
@@ -262,19 +271,19 @@ impl Search<'_> {
         false
     }
 
-    /// The few events among which to look for what the `$names` of the pattern, number `at` of the row, stand for.
+    /// Returns the candidate events for pattern number `at`, ignoring bindings.
     fn fitting(&self, at: usize, pattern: &Pattern) -> &[usize] {
         let fits = |i: &usize| self.fits(pattern, *i, &Bound::new()).is_some();
         self.fitting[at].get_or_init(|| (0..self.events.len()).filter(fits).collect())
     }
 
-    /// Whether the pattern fits event number `i`.
+    /// Matches the pattern against event number `i`.
     fn fits(&self, pattern: &Pattern, i: usize, bound: &Bound) -> Option<Bound> {
         let event = self.events[i];
-        let told = || {
-            self.told[i].get_or_init(|| serde_json::to_value(&event.what).unwrap_or(Value::Null))
+        let json = || {
+            self.json[i].get_or_init(|| serde_json::to_value(&event.what).unwrap_or(Value::Null))
         };
-        pattern.fits(&event.who, told, bound)
+        pattern.fits(&event.who, json, bound)
     }
 
     fn is_spoiled(&self, bound: &Bound) -> bool {
@@ -315,7 +324,7 @@ pub fn unify(pattern: &Value, value: &Value, bound: &mut Bound) -> bool {
             };
             text.strip_suffix(end).is_some_and(has)
         }
-        // An event without fields is written as its bare name: `thawed`, not `{thawed: {}}`.
+        // An event without fields is serialized as its name: `thawed`, not `{thawed: {}}`.
         (Value::Object(parts), Value::String(name)) => parts.len() == 1 && parts.contains_key(name),
         (Value::Array(parts), Value::Array(whole)) => parts.iter().all(|part| {
             whole.iter().any(|value| {
@@ -331,15 +340,15 @@ pub fn unify(pattern: &Value, value: &Value, bound: &mut Bound) -> bool {
     }
 }
 
-/// Fields of events that name a machine; elsewhere `leader` is a role and no selector.
+/// The event fields that name a machine. Elsewhere, `leader` is a role and not a selector.
 const MACHINES: &[&str] =
     &["who", "from", "to", "peer", "leader", "candidate", "voted_for", "forwarded_to"];
 
-/// What the words of a pattern stand for.
+/// Resolves the placeholders and selectors in a pattern.
 pub trait Words {
-    /// The text with its holes filled.
+    /// Fills the placeholders in a text.
     fn fill(&self, text: &str) -> String;
-    /// The machine that a selector finds, or the word itself; `None` if no machine fits now.
+    /// Resolves a selector. Returns a plain name unchanged, and `None` if no node matches.
     fn machine(&self, word: &str) -> Option<String>;
 }
 
@@ -387,7 +396,7 @@ mod tests {
         fake.tell("n2", &state("candidate", 4));
         fake.tell("n1", &state("leader", 4));
         fake.tell("n2", r#"{"process":"paused"}"#);
-        // The world was left, and brings back what ran.
+        // The world is closed and then restores its processes.
         fake.happen("keeper", What::Closed);
         fake.tell("n3", r#"{"process":"paused"}"#);
         fake.tell("n3", r#"{"volume":{"split_brain":{"volume":"gv0","path":"/f","kind":"data"}}}"#);
@@ -399,7 +408,8 @@ mod tests {
         fake.events_since(0)
     }
 
-    /// `$c` and `$t` are the same wherever they stand: n1 won the term in which it was a candidate, n2 did not.
+    /// Bindings are shared between patterns: n1 won the term in which it was a candidate, and n2
+    /// did not.
     #[test]
     fn names_bind() {
         let row = |who: &str| Row {
@@ -417,9 +427,9 @@ mod tests {
         assert_eq!(row("n2").search(&events(), false).reached, 1);
     }
 
-    /// Order counts among `events`, and not for `also`; `never` spoils.
+    /// Order matters for `events` but not for `also`, and `never` rejects a match.
     #[test]
-    fn order_counts_where_it_says_something() {
+    fn order_matters_only_for_events() {
         let leader = patterns("- {raft: {state: {role: leader, term: $t}}}");
         let then_candidate = patterns("- {who: n2, raft: {state: {role: candidate, term: $t}}}");
         let in_order =
@@ -428,13 +438,12 @@ mod tests {
         let also = Row { events: leader.clone(), also: then_candidate.clone(), ..Row::default() };
         assert_eq!(also.search(&events(), false).reached, 2);
         let never = Row { events: then_candidate, never: leader, ..Row::default() };
-        // Term 4 is spoiled by its leader, but n2 was a candidate in term 3 too.
+        // Term 4 is rejected because it has a leader, but n2 was also a candidate in term 3.
         assert_eq!(never.search(&events(), false).bound["$t"], 3);
     }
 
-    /// What is to happen while time stands still happens in one such while.
     #[test]
-    fn time_stands_still_all_the_while() {
+    fn frozen_requires_a_single_freeze() {
         let fake = Fake::new();
         let reached = |fake: &Fake| {
             let row = "{events: [{raft: {booted: {}}}, {raft: {booted: {}}}], frozen: true}";
@@ -455,7 +464,7 @@ mod tests {
         assert_eq!(reached(&fake), 2);
     }
 
-    /// An event without fields is written like any other. What a world does to be as it was left is nobody's doing.
+    /// Also tests that events caused by reopening the world are ignored.
     #[test]
     fn an_event_without_fields_is_found() {
         let paused = |who: &str| Row {
@@ -475,11 +484,10 @@ mod tests {
         assert_eq!(
             [true, false].map(|frozen| clock(frozen).search(&events(), false).reached),
             [0, 1],
-            "a person's own counts"
+            "only the student's command counts"
         );
     }
 
-    /// Parts of a text are found, in their order.
     #[test]
     fn a_part_of_a_text_is_found() {
         let fake = Fake::new();
@@ -495,9 +503,9 @@ mod tests {
         assert_eq!(["*<>*pine)", "*<>*pine"].map(reached), [1, 0], "the end of a text");
     }
 
-    /// A word that no event has is found however deep it stands, with the names that there are.
+    /// An unknown name is reported at any depth, with the valid names.
     #[test]
-    fn a_word_that_is_no_name_is_refused() {
+    fn an_unknown_field_or_variant_is_refused() {
         for good in [
             "{}",
             "{raft: {asked: {text: 'SET {key}', forwarded_to: $l}}}",

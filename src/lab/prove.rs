@@ -1,9 +1,12 @@
-//! The machine does the labs.
+//! Tests a lab automatically.
 //!
-//! A lab is shipped only if a machine has shown of each step that it fails untouched, with no verdict on any prediction; that
-//! it passes after the commands that it displays, with the right answers and with no others; and that each listed
-//! mistake is answered with its own message. Every step is begun by its own setup, again and again, so that "reset the
-//! step" is proved as well.
+//! For each step, the test verifies that:
+//!
+//! * the step fails before any work is done, and no prediction is resolved yet;
+//! * it passes after its listed commands, with the right answers and no others;
+//! * each known mistake produces its own message.
+//!
+//! Every case starts with the step's setup, which also tests restarting the step.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -14,25 +17,27 @@ use super::check::{CheckResult, Context, Kind};
 use super::course::{Lab, Step};
 use super::evidence::{Page, Witness, happened};
 use super::progress::{self, Answered, State, StepRecord};
+use super::remedy::Remedy;
 use super::selector;
 use super::solve::{prepare, solve};
 use super::stage::Stage;
-use super::text::Lang;
+use super::text::{Lang, tr};
 use super::vars;
 
-/// One thing that was to be shown.
+/// The result of one test case.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Proof {
     pub step: String,
-    /// What was tried: `untouched`, `solve`, or the key of a mistake.
+    /// The case: `untouched`, `solve`, or the key of a mistake.
     pub case: String,
-    /// Why it did not come out as it should, if it did not.
+    /// The reason, if the case failed.
     pub failed: Option<String>,
     /// How long it took.
     pub took: Duration,
 }
 
-/// Proves a lab on a stage; calls `said` after each proof. `only` restricts it to one step. Gives whether all came out.
+/// Tests a lab, or only the step `only`, and calls `said` after each case. Returns true if all
+/// cases passed.
 pub fn prove(
     lab: &Arc<Lab>,
     stage: &Arc<dyn Stage>,
@@ -103,7 +108,7 @@ impl Run<'_> {
                     come_out(&context.now(), When::Acting, &mut truths);
                 })?;
                 settled(&context, |context| self.all_known(context, &mut truths))?;
-                // What nobody could know beforehand is answered now.
+                // Questions whose answer depends on the run are answered now.
                 for question in self.step.predict.iter().filter(|question| question.is.is_empty()) {
                     context
                         .answers
@@ -117,7 +122,7 @@ impl Run<'_> {
         }
     }
 
-    /// Context for a step that begins now, of somebody who has answered rightly.
+    /// Returns the context for a step that starts now, with the right answers filled in.
     fn context(&self) -> Context {
         let mut context = Context {
             vars: vars::pick(&self.lab.vars, &self.lab.id, self.seed),
@@ -129,7 +134,7 @@ impl Run<'_> {
         context
     }
 
-    /// The checks find the same without the world, in the evidence alone.
+    /// Verifies that the checks also pass on the recorded evidence alone.
     fn judged_again(&self, context: &Context) -> Result<(), String> {
         let witness = Witness::of(self.stage.clone());
         let context = Context { stage: witness.clone(), ..context.now() };
@@ -150,25 +155,21 @@ impl Run<'_> {
         let page = Page::of(&context, witness.heard(), self.lab, self.step, record, self.seed);
         let found = page.evidence.judge(self.lab, self.step, &page.record, self.seed);
         match found.iter().find(|found| !found.passed) {
-            Some(refuted) => Err(format!("cannot be judged again: {}", self.words(refuted))),
+            Some(refuted) => Err(tr!("lab-test-evidence", why = self.words(refuted))),
             None => Ok(()),
         }
     }
 
-    /// Every question has come out.
+    /// Verifies that every question has been resolved.
     fn all_known(&self, context: &Context, truths: &mut Truths) -> Result<(), String> {
         come_out(context, When::Done, truths);
         let open = self.step.predict.iter().find(|q| !truths.contains_key(&q.id));
         open.map_or(Ok(()), |q| {
-            Err(format!(
-                "the question `{}` has not come out. In the step happened: {}",
-                q.id,
-                happened(context)
-            ))
+            Err(tr!("lab-test-unresolved", question = q.id, events = happened(context)))
         })
     }
 
-    /// Each other answer is refused.
+    /// Verifies that exactly one option of each question is accepted.
     fn no_other_answer(&self, context: &Context) -> Result<(), String> {
         let nodes: Vec<_> = context.world.raft.nodes.keys().cloned().collect();
         for question in self.step.predict.iter() {
@@ -179,17 +180,14 @@ impl Run<'_> {
             let taken: Vec<_> =
                 choices.filter(|choice| context.truths[&question.id].choice == *choice).collect();
             if taken.len() != 1 {
-                return Err(format!(
-                    "the question `{}` takes {} of its choices",
-                    question.id,
-                    taken.len()
-                ));
+                return Err(tr!("lab-test-options", question = question.id, count = taken.len()));
             }
         }
         Ok(())
     }
 
-    /// A check that is not about an answer fails (any check, if there is none but those), and no prediction is judged.
+    /// Verifies that the step fails, for a reason other than its questions if it has other checks,
+    /// and that no prediction is resolved.
     fn untouched(&self, context: &Context) -> Result<(), String> {
         let context = context.now();
         if let Some(early) = self
@@ -198,20 +196,19 @@ impl Run<'_> {
             .iter()
             .find(|q| q.after.is_some() && q.truth(&context, When::Acting).is_some())
         {
-            return Err(format!("the question `{}` is judged before anything was done", early.id));
+            return Err(tr!("lab-test-resolved-early", question = early.id));
         }
-        // Who looks what is missing before doing anything would be sent back to where he is.
-        let told =
-            self.step.mistake(&context, false).map(|told| self.lab.say(self.step, &told, Lang::En));
-        if let Some(told) = told.filter(|told| told.contains("`Esc u`")) {
-            return Err(format!("is taken for a mistake: {told}"));
+        // A student who checks before doing anything must not be asked to restart the step.
+        let mistake = self.step.mistake(&context, false);
+        if let Some(mistake) = mistake.filter(|it| self.step.remedy(it) == Some(Remedy::Restart)) {
+            return Err(tr!("lab-test-false-mistake", key = mistake.key));
         }
         let asks = |kind: &Kind| matches!(kind, Kind::Predicted(_));
         let all_ask = self.step.checks.iter().all(|check| asks(&check.kind));
         let mut acting = self.step.checks.iter().filter(|check| all_ask || !asks(&check.kind));
         match acting.any(|check| !check.evaluate(&context).passed) {
             true => Ok(()),
-            false => Err("passes although nothing was done".into()),
+            false => Err(tr!("lab-test-passes-untouched")),
         }
     }
 
@@ -220,12 +217,12 @@ impl Run<'_> {
             let mut acts =
                 self.step.checks.iter().filter(|check| !matches!(check.kind, Kind::Predicted(_)));
             if acts.all(|check| check.evaluate(context).passed) {
-                return Err("passes in spite of the mistake".into());
+                return Err(tr!("lab-test-passes-mistake"));
             }
             match self.step.mistake(context, false) {
                 Some(message) if message.key == say => Ok(()),
-                Some(message) => Err(format!("is answered with `{}`", message.key)),
-                None => Err(format!("is not recognized; {}", self.wanted(context, say))),
+                Some(message) => Err(tr!("lab-test-other-mistake", key = message.key)),
+                None => Err(tr!("lab-test-unrecognized", why = self.wanted(context, say))),
             }
         })
     }
@@ -234,37 +231,38 @@ impl Run<'_> {
         self.step.checks.iter().enumerate().try_for_each(|(i, check)| {
             settled(context, |context| match check.evaluate(context) {
                 result if result.passed => Ok(()),
-                result => Err(format!(
-                    "check {} ({}) fails: {}",
-                    i + 1,
-                    check.kind.name(),
-                    self.words(&result)
+                result => Err(tr!(
+                    "lab-test-check-fails",
+                    number = i + 1,
+                    check = check.kind.name(),
+                    why = self.words(&result)
                 )),
             })
         })
     }
 
-    /// What the mistake's own condition saw.
+    /// Describes what the mistake's condition observed.
     fn wanted(&self, context: &Context, say: &str) -> String {
         let mistake = self.step.mistakes.iter().find(|mistake| mistake.say == say);
         mistake.map_or(String::new(), |mistake| self.words(&mistake.when.evaluate(context)))
     }
 
     fn words(&self, result: &CheckResult) -> String {
-        let say = |message| self.lab.say(self.step, message, Lang::En);
-        format!("hoped: {} saw: {}", say(&result.hoped), say(&result.saw))
+        let say = |message| self.lab.say(self.step, message, crate::i18n::current().lang());
+        tr!("lab-test-result", expected = say(&result.hoped), observed = say(&result.saw))
     }
 }
 
-/// What happened is known a moment after it did. A student is no quicker than that, but a machine is.
-const MOMENT: Duration = Duration::from_secs(20);
+/// How long to wait for events. They arrive slightly after their cause, which only a program is
+/// fast enough to notice.
+const EVENT_DELAY: Duration = Duration::from_secs(20);
 
-/// Tries until it comes out, woken by what happens, for at most a [`MOMENT`].
+/// Retries `attempt` after each event until it succeeds, for at most [`EVENT_DELAY`].
 fn settled(
     context: &Context,
     mut attempt: impl FnMut(&Context) -> Result<(), String>,
 ) -> Result<(), String> {
-    let deadline = Instant::now() + MOMENT;
+    let deadline = Instant::now() + EVENT_DELAY;
     loop {
         let now = context.now();
         match attempt(&now) {

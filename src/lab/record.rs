@@ -1,8 +1,9 @@
-//! What an author did once, as the draft of a lab: the commands, and checks of what they changed.
+//! Turns an author's shell session into the draft of a lab: the commands, and checks for their
+//! effects.
 //!
-//! The checks are guessed from the world before and after, and only those stay that find it so. Machines are named by what they
-//! were (`leader`, `was:follower:2`), so that the draft holds in a world where another one leads. What the author alone knows, the
-//! texts, stands there as dots.
+//! Checks are proposed by comparing the world before and after, and only those that pass are kept.
+//! Nodes are named by their roles (`leader`, `was:follower:2`), so the draft also works when
+//! another node leads. Texts are left as `…` for the author to write.
 
 use std::collections::BTreeMap;
 
@@ -13,8 +14,8 @@ use crate::volume::VolumeEvent;
 use crate::world::What;
 use crate::world::world_state::State;
 
-/// `lab.yaml` and its texts, of a step in a world of so many nodes that began with `context`, in which these lines were typed. None if
-/// they changed nothing that a check sees.
+/// Returns `lab.yaml` and its texts for a step that began with `context` and ran `lines`. Returns
+/// `None` if the commands changed nothing that a check can see.
 pub fn draft(context: &Context, nodes: usize, lines: &[String]) -> Option<[String; 2]> {
     let context = context.now();
     let holds = |check: &String| {
@@ -43,7 +44,7 @@ pub fn draft(context: &Context, nodes: usize, lines: &[String]) -> Option<[Strin
     Some([lab, texts])
 }
 
-/// Machine → what it was when the step began.
+/// Maps each node to the selector that matched it when the step began.
 fn names(context: &Context) -> BTreeMap<String, String> {
     let names = selector::names(&context.start)
         .into_iter()
@@ -52,7 +53,7 @@ fn names(context: &Context) -> BTreeMap<String, String> {
     names.map(|(name, machine)| (machine, name)).collect()
 }
 
-/// The line with a selector for each machine that has one.
+/// Replaces the node names in a line with selectors.
 fn selected(line: &str, names: &BTreeMap<String, String>) -> String {
     let is_word = |c: char| c.is_alphanumeric() || "-_./".contains(c);
     let mut rest = line;
@@ -72,7 +73,7 @@ fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', "''"))
 }
 
-/// Whatever a check may find changed.
+/// Proposes a check for each change since the step began.
 fn changes(context: &Context) -> Vec<String> {
     let (start, now, names) = (&context.start, &context.world, names(context));
     let was = |machine: &String| {

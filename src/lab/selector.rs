@@ -1,25 +1,25 @@
-//! Selectors: machines named by what they are.
+//! Selectors name a node by its role.
 //!
-//! A lab cannot know which node will lead. So wherever a lab names a machine it may write a selector, which is looked
-//! up in the [`World`] at the moment of use:
+//! A lab cannot know which node will lead. Wherever it names a machine, it may use a selector,
+//! which is looked up in the [`World`] at the time of use:
 //!
-//! | selector | machine |
+//! | selector | node |
 //! |---|---|
-//! | `leader`, `leader:2` | the leader of the highest term; the one that does not know yet that it is out of date |
-//! | `follower`, `follower:2` | the first, second, … live follower, by name |
-//! | `candidate`, `candidate:2` | the same of candidates |
-//! | `down`, `down:2` | the same of nodes whose process does not exist |
+//! | `leader`, `leader:2` | the leader with the highest term; a stale leader |
+//! | `follower`, `follower:2` | the first or second live follower, by name |
+//! | `candidate`, `candidate:2` | the first or second candidate |
+//! | `down`, `down:2` | the first or second node whose process has exited |
 //! | `node:2` | the second node, by name |
-//! | `was:leader`, `was:follower:2`, … | the machine that it was when the step began |
+//! | `was:leader`, `was:follower:2` | the node that had this role when the step began |
 //!
-//! Anything else is a name. In a command, the parts of `a,b` and of `a>b` are selectors each.
+//! Any other word is a plain name. In a command, each part of `a,b` or `a>b` can be a selector.
 
 use std::collections::BTreeMap;
 
 use crate::world::command::{Links, Which};
 use crate::world::{Command, World};
 
-/// The world now and the world when the step began: what a selector is looked up in.
+/// The two states of the world in which selectors are looked up.
 #[derive(Debug, Clone, Copy)]
 pub struct Scene<'a> {
     pub now: &'a World,
@@ -27,13 +27,13 @@ pub struct Scene<'a> {
     pub start: &'a World,
 }
 
-/// A selector found no machine.
+/// The error for a selector that matches no node.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("no machine is `{0}` now")]
+#[error("no node matches `{0}`")]
 pub struct Nobody(pub String);
 
 impl Scene<'_> {
-    /// The machine that `word` selects; a plain name is itself.
+    /// Returns the node that `word` selects. A plain name is returned unchanged.
     pub fn find(self, word: &str) -> Result<String, Nobody> {
         let (world, plain) = match word.strip_prefix("was:") {
             Some(rest) => (self.start, rest),
@@ -44,13 +44,13 @@ impl Scene<'_> {
         fits.get(place - 1).cloned().ok_or_else(|| Nobody(word.into()))
     }
 
-    /// The command with every selector replaced by the machine that it selects.
+    /// Replaces every selector in the command with the node that it selects.
     pub fn resolve(self, command: Command) -> Result<Command, Nobody> {
         each_machine(command, &|word| self.find(word))
     }
 }
 
-/// The command with every machine in it replaced by what `find` makes of it.
+/// Applies `find` to every machine name in the command.
 pub fn each_machine<E>(
     command: Command,
     find: &dyn Fn(&str) -> Result<String, E>,
@@ -95,11 +95,10 @@ pub fn each_machine<E>(
 
 /// The kinds of selectors.
 const KINDS: [&str; 5] = ["leader", "follower", "candidate", "down", "node"];
-/// What they look like, for who wrote none.
-pub const SELECTORS: &str =
-    "a selector (leader, was:leader, follower, follower:2, candidate, down, node:1)";
+/// Examples of selectors, for error messages.
+pub const SELECTORS: &str = "leader, was:leader, follower, follower:2, candidate, down, node:1";
 
-/// Every selector that finds a machine in this world, with the machine.
+/// Returns every selector that matches a node in this world, with that node.
 pub fn names(world: &World) -> BTreeMap<String, String> {
     let of = |kind: &'static str| {
         let numbered = machines(world, kind).into_iter().enumerate();
@@ -112,12 +111,12 @@ pub fn names(world: &World) -> BTreeMap<String, String> {
     names
 }
 
-/// Whether the word selects a machine of so many nodes.
+/// Returns true if the word is a valid selector in a cluster of `nodes` nodes.
 pub fn is_selector(word: &str, nodes: usize) -> bool {
     parse(word.strip_prefix("was:").unwrap_or(word)).is_some_and(|(_, place)| place <= nodes)
 }
 
-/// A selector's kind and place (from 1), if the word is one.
+/// Splits a selector into its kind and its position, counted from 1.
 fn parse(word: &str) -> Option<(&str, usize)> {
     let (what, place) = word.split_once(':').unwrap_or((word, "1"));
     let place = place.parse().ok().filter(|place| *place > 0)?;
@@ -137,12 +136,12 @@ fn machines(world: &World, what: &str) -> Vec<String> {
     found.into_iter().map(|(name, _)| name.clone()).collect()
 }
 
-/// What something is, in the word that events, labs and texts use.
+/// Returns the lower-case name of an enum variant, as events and lab files spell it.
 pub fn word(is: impl std::fmt::Debug) -> String {
     format!("{is:?}").to_lowercase()
 }
 
-/// A node's role, or `down`.
+/// Returns a node's role, or `down`.
 pub fn role_of(node: &crate::world::raft::Node) -> String {
     if node.alive { word(node.role) } else { "down".into() }
 }

@@ -1,4 +1,4 @@
-//! A machine does a step: it brings the world to where the step begins, and types what is displayed, as a person would.
+//! Sets up a step and runs its commands automatically.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -8,6 +8,7 @@ use super::check::{Context, Kind};
 use super::course::{Lab, Step};
 use super::evidence::read_disks;
 use super::selector;
+use super::text::tr;
 use super::typing::ToType;
 use crate::raft::RaftEvent;
 use crate::world::command::{Links, Step as OneStep};
@@ -15,13 +16,14 @@ use crate::world::raft::Node;
 use crate::world::world_state::State;
 use crate::world::{Command, Name, UNSEEN, What, World};
 
-/// How long a machine waits until it is a line's turn.
+/// How long to wait for a command's `after` or `done` condition.
 const TURN: Duration = Duration::from_secs(90);
-/// How long who led may take to be elected again.
+/// How long the previous leader may take to be re-elected.
 const ELECTED: Duration = Duration::from_secs(10);
 
-/// Brings the world to where a step begins: at this speed, and by the step's setup unless it is ready already. Who begins
-/// anew (`again`: what came since the world was so is taken away) is set up in any case.
+/// Brings the world to the start of a step, at the given speed. The setup is skipped if the step's
+/// `ready` checks pass. With `again`, the setup always runs, and mounts and containers created
+/// since that state of the world are removed first.
 pub fn prepare(
     lab: &Lab,
     step: &Step,
@@ -35,7 +37,8 @@ pub fn prepare(
         order(context, Command::Speed(speed))?;
     }
     let now = context.now();
-    let is_ready = || step.ready.iter().all(|it| it.evaluate(&now).passed) || mends(step, &now);
+    let is_ready =
+        || step.ready.iter().all(|it| it.evaluate(&now).passed) || revive_nodes(step, &now);
     let ready = again.is_none() && !step.ready.is_empty() && is_ready();
     let prepared = if ready {
         Ok(())
@@ -48,8 +51,9 @@ pub fn prepare(
     prepared
 }
 
-/// Has the nodes run that somebody stopped. Whether the step then finds all that it needs, be it with another leader.
-fn mends(step: &Step, context: &Context) -> bool {
+/// Starts or resumes stopped nodes. Returns true if the step is then ready, possibly with another
+/// leader.
+fn revive_nodes(step: &Step, context: &Context) -> bool {
     let stopped = context.world.raft.nodes.iter().filter(|(name, _)| !context.world.runs(name));
     let run = |(name, node): (&Name, &Node)| {
         (if node.alive { Command::Resume } else { Command::Start })(vec![name.clone()])
@@ -60,18 +64,18 @@ fn mends(step: &Step, context: &Context) -> bool {
         && step.ready.iter().all(|check| wait(context, check, ELECTED).is_ok())
 }
 
-/// Whatever was paused, frozen or cut off would keep a setup waiting.
+/// Resumes processes, thaws the clocks and heals the links, so that a setup cannot block.
 pub fn let_go_on(context: &Context) {
     let world = &context.world;
     let paused = world.processes.iter().filter(|(_, one)| one.state == State::Paused);
     let resume = paused.map(|(name, _)| Command::Resume(vec![name.clone()]));
     let thaw = world.frozen.then_some(Command::Thaw);
     let heal = (!world.links.rules.is_empty()).then_some(Command::Heal(Links::All));
-    // What cannot be mended so is the setup's to mend.
+    // If this fails, the setup itself has to repair the world.
     resume.chain(thaw).chain(heal).for_each(|command| drop(context.ask(command)));
 }
 
-/// Whether a client that was left in the background has no answer yet.
+/// Returns true if a client that was started in the background is still waiting for its reply.
 pub fn awaits(step: &Step, typed: &BTreeSet<usize>, context: &Context) -> bool {
     let mut open = BTreeSet::new();
     for event in &context.events {
@@ -85,13 +89,14 @@ pub fn awaits(step: &Step, typed: &BTreeSet<usize>, context: &Context) -> bool {
     !open.is_empty() && typed.iter().any(is_left)
 }
 
-/// Gives the nodes of a world that was closed what they had in mind: who led stands for election before the others. False if that is lost:
-/// a leader out of date, or any role where time stands still or messages are held.
+/// Restores the nodes' roles after the world was reopened, by letting the previous leader start an
+/// election first. Returns false if the roles cannot be restored: there was a stale leader, or the
+/// clocks were frozen or messages held while a node had a role.
 pub fn restore(context: &Context) -> bool {
     let (mut world, mut left) = ((*context.start).clone(), None);
     for event in &context.events {
         match event.what {
-            // Where a world was closed before it was wholly back, nobody leads yet.
+            // If the world was closed again before an election, keep the earlier roles.
             What::Closed if left.is_none() || selector::names(&world).contains_key("leader") => {
                 let is_held = world.links.rules.iter().any(|(_, _, rule)| rule.held);
                 left = Some((selector::names(&world), world.frozen || is_held));
@@ -119,7 +124,8 @@ pub fn restore(context: &Context) -> bool {
     }
 }
 
-/// Takes away the mounts and containers that came since the world was as `before`: a setup knows the step's own alone.
+/// Removes the mounts and containers created since `before`. A setup only knows about the ones that
+/// its own step uses.
 fn clear_new(before: &World, context: &Context) {
     let (had, has) = (&before.container.containers, &context.world.container.containers);
     let containers = || has.keys().filter(|name| !had.contains_key(*name));
@@ -132,7 +138,7 @@ fn clear_new(before: &World, context: &Context) {
         .keys()
         .filter(|name| runs(&context.world, name) && !runs(before, name));
     for at in new.filter_map(|name| name.strip_prefix("mount:")) {
-        // What a container has mounted there is not in the world's own table.
+        // Skip mounts made inside a container: they are not in the world's mount table.
         let is_ours = format!("grep -q ' {at} fuse[.]' /proc/mounts");
         let _ = context.shell(&format!("{is_ours} && (umount '{at}' || umount -l '{at}')"));
     }
@@ -141,19 +147,21 @@ fn clear_new(before: &World, context: &Context) {
     });
 }
 
-/// Does a step as a machine: types its commands, then waits for what they bring about. `typed` is told after each line.
+/// Runs a step's solution and waits for its postconditions. Calls `typed` after each command.
 pub fn solve(step: &Step, context: &Context, typed: &mut dyn FnMut()) -> Result<(), String> {
     type_all(&step.lines, context, typed)?;
+    act_all(&step.solution, context)?;
     brought_about(step, context)
 }
 
-/// Waits until every check but those of questions holds.
+/// Waits until every check except those of questions passes.
 pub fn brought_about(step: &Step, context: &Context) -> Result<(), String> {
     let mut acts = step.checks.iter().filter(|check| !matches!(check.kind, Kind::Predicted(_)));
     acts.try_for_each(|check| wait(context, check, TURN))
 }
 
-/// Whether the step's work is done, as far as one can see without asking as a client.
+/// Returns true if the step's work is done. Skips `client` checks, whose requests would appear in
+/// the diagram.
 pub fn holds(step: &Step, context: &Context) -> bool {
     let mut looks = step
         .checks
@@ -162,7 +170,8 @@ pub fn holds(step: &Step, context: &Context) -> bool {
     looks.all(|check| check.evaluate(context).passed)
 }
 
-/// Types the lines one after another in one shell, as a person does. What a line says to bring about was not there before.
+/// Runs the commands in order, as if in one shell. Fails if a postcondition holds before its
+/// command has run.
 pub fn type_all(
     lines: &[ToType],
     context: &Context,
@@ -171,11 +180,12 @@ pub fn type_all(
     let mut folder = String::new();
     for to_type in lines {
         if let Some(after) = &to_type.after {
-            wait(context, after, TURN).map_err(|why| format!("`{}` waits: {why}", to_type.line))?;
+            wait(context, after, TURN)
+                .map_err(|why| tr!("lab-after-timeout", line = to_type.line, why = why))?;
         }
         let line = context.at_start(&to_type.line);
         if to_type.done.as_ref().is_some_and(|done| done.evaluate(&context.now()).passed) {
-            return Err(format!("`{line}` is `done` before it is typed"));
+            return Err(tr!("lab-done-too-early", line = line));
         }
         if let Some(aside) = line.strip_suffix('&') {
             context.stage.shell(&format!("cd {folder}; {aside} > /dev/null 2>&1 &"), TURN)?;
@@ -183,25 +193,30 @@ pub fn type_all(
             let (status, output);
             (folder, status, output) = typed_line(context, &folder, &line)?;
             if (status != 0) != to_type.fails {
-                return Err(format!("`{line}` ended with {status}: {output}"));
+                return Err(tr!(
+                    "lab-command-failed",
+                    line = line,
+                    status = status,
+                    output = output
+                ));
             }
         }
         if let Some(done) = to_type.done.as_ref().filter(|_| !to_type.looks) {
-            // Each delivery brings another message.
+            // Each `lab deliver` delivers one message, so repeat it.
             let is_there = || done.evaluate(&context.now()).passed;
             while line == "lab deliver"
                 && !is_there()
                 && typed_line(context, &folder, &line)?.1 == 0
             {}
-            wait(context, done, TURN)
-                .map_err(|why| format!("`{line}` is typed and not `done`: {why}"))?;
+            wait(context, done, TURN).map_err(|why| tr!("lab-not-done", line = line, why = why))?;
         }
         typed();
     }
     Ok(())
 }
 
-/// Runs a line in a folder; gives the folder that the shell is in afterwards, the status and the output.
+/// Runs a line in the directory `before`. Returns the new working directory, the exit status and
+/// the output.
 fn typed_line(
     context: &Context,
     before: &str,

@@ -1,14 +1,33 @@
-//! Texts in the course's languages, and the holes in them.
+//! Translated lab texts and their placeholders.
 //!
-//! A text is written once per language in the lab's folder; the code knows it by a key. Holes are written `{name}` and
-//! filled when the text is shown: with a message's own arguments, with the student's own names and numbers
-//! ([`super::vars`]), or with a machine that a selector finds (`{leader}`, `{was:leader}`).
+//! A text is written once per language in the lab's folder, and the code refers to it by key. A
+//! placeholder `{name}` is filled when the text is shown: with an argument of the message, with one
+//! of the student's values ([`super::vars`]), or with the node that a selector finds (`{leader}`,
+//! `{was:leader}`).
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
 pub use crate::i18n::Lang;
+
+/// Renders one of the program's own messages in the user's language: `tr!("id", name = value)`.
+macro_rules! tr {
+    ($id:expr $(, $name:ident = $value:expr)* $(,)?) => {
+        $crate::i18n::Message::new($id)$(.with(stringify!($name), &$value))*.to_string()
+    };
+}
+pub(crate) use tr;
+
+/// Quotes a word for `sh`, unless it needs no quotes.
+pub(crate) fn shell_quote(word: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "/._-".contains(c);
+    if !word.is_empty() && word.chars().all(is_plain) {
+        word.into()
+    } else {
+        format!("'{}'", word.replace('\'', r"'\''"))
+    }
+}
 
 /// One text in every language that has it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -20,38 +39,38 @@ impl Text {
         self.0.insert(lang, text.trim_end().to_owned());
     }
 
-    /// The text with its holes, in `lang` or else in any language; empty if there is none.
+    /// Returns the unfilled text in `lang`, or else in any language. Empty if there is none.
     pub fn get(&self, lang: Lang) -> &str {
         self.0.get(&lang).or_else(|| self.0.values().next()).map_or("", String::as_str)
     }
 
-    /// Whether this language has the text.
+    /// Returns true if the text exists in this language.
     pub fn has(&self, lang: Lang) -> bool {
         self.0.get(&lang).is_some_and(|text| !text.trim().is_empty())
     }
 
-    /// Whether no language has the text.
+    /// Returns true if no language has the text.
     pub fn is_empty(&self) -> bool {
         Lang::ALL.iter().all(|lang| !self.has(*lang))
     }
 }
 
-/// Something to say: the key of a text and what fills its holes.
+/// The key of a text and the values for its placeholders.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
     /// The text's key: `one_leader.none`, or a key of the step's own `says`.
     pub key: String,
-    /// Hole → filling.
+    /// The values, by placeholder name.
     pub args: BTreeMap<String, String>,
 }
 
 impl Message {
-    /// A message without arguments.
+    /// Creates a message without arguments.
     pub fn new(key: impl Into<String>) -> Self {
         Self { key: key.into(), args: BTreeMap::new() }
     }
 
-    /// The message with one more argument.
+    /// Adds an argument.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl ToString) -> Self {
         self.args.insert(name.into(), value.to_string());
@@ -59,7 +78,7 @@ impl Message {
     }
 }
 
-/// Fills the holes of `text`: `{name}` becomes `find("name")`; a hole that nothing fills stays as it is.
+/// Replaces each `{name}` in `text` with `find("name")`. Unknown placeholders are left as they are.
 pub fn fill(text: &str, find: &dyn Fn(&str) -> Option<String>) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
@@ -76,17 +95,21 @@ pub fn fill(text: &str, find: &dyn Fn(&str) -> Option<String>) -> String {
     out + rest
 }
 
-/// What a check says to an author: in English, with no text of a step's own.
+/// Renders a check's message for a lab author, without the step's own texts.
 pub fn plain_words(message: &Message) -> String {
     type Kinds = BTreeMap<String, BTreeMap<String, String>>;
-    let kinds: Kinds =
-        serde_yaml::from_str(include_str!("../../labs/checks.en.yaml")).unwrap_or_default();
+    let file = match crate::i18n::current().lang() {
+        Lang::En => include_str!("../../labs/checks.en.yaml"),
+        Lang::ZhCn => include_str!("../../labs/checks.zh-CN.yaml"),
+    };
+    let kinds: Kinds = serde_yaml::from_str(file).unwrap_or_default();
     let words = |key: &str| key.split_once('.').and_then(|(kind, word)| kinds.get(kind)?.get(word));
     let text = message.key.split('|').find_map(words).unwrap_or(&message.key);
     fill(text, &|name| message.args.get(name).cloned())
 }
 
-/// Why a setup failed, in one line: its script is long, and so may be what it says; who reads this did not write it.
+/// Shortens the error of a failed setup to one line. The script and its output can be long, and the
+/// student did not write them.
 pub fn in_brief(why: &str) -> String {
     let brief = |(i, part): (usize, &str)| match part.char_indices().nth(30) {
         Some((end, _)) if i % 2 == 1 => part[..end].replace('\n', " ") + "…",
@@ -100,9 +123,9 @@ pub fn in_brief(why: &str) -> String {
 mod tests {
     use super::{Lang, Text, fill};
 
-    /// Holes with a filling are filled, all else is left as it was written, Chinese included.
+    /// Unknown placeholders and all other text, including Chinese, are left unchanged.
     #[test]
-    fn holes_are_filled() {
+    fn placeholders_are_filled() {
         let find = |name: &str| (name == "leader").then(|| "n3".to_owned());
         assert_eq!(fill("杀掉 {leader}：`kill {pid}` {", &find), "杀掉 n3：`kill {pid}` {");
     }

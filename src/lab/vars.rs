@@ -1,8 +1,8 @@
-//! The student's own names and numbers.
+//! Values that differ between students.
 //!
-//! Two students of one course should not hand in the same log lines. A lab therefore declares variables with the values
-//! that they may take, and each student's seed picks one of them, always the same. They are written `{key}` in
-//! commands, checks and texts.
+//! Two students should not submit identical logs. A lab therefore declares variables and their
+//! possible values, and each student's seed selects one value deterministically. Commands, checks
+//! and texts refer to a variable as `{name}`.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use serde::Deserialize;
 pub enum Choice {
     /// One of these words.
     Words(Vec<String>),
-    /// A whole number between two, both included.
+    /// An integer in a range.
     Range(Range),
 }
 
@@ -22,13 +22,13 @@ pub enum Choice {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Range {
-    /// The least.
+    /// The smallest value.
     pub from: u64,
-    /// The greatest.
+    /// The largest value.
     pub to: u64,
 }
 
-/// Variable → its value for one student.
+/// One student's values, by variable name.
 pub type Vars = BTreeMap<String, String>;
 
 /// Picks a value for each variable. The same seed, lab and name give the same value; the order of declaration does not
@@ -52,7 +52,7 @@ fn one(choice: &Choice, dice: u64) -> String {
     }
 }
 
-/// FNV-1a over the name, started from the seed, and SplitMix64's last mix.
+/// Hashes `name` with FNV-1a, starting from the seed, and applies the SplitMix64 finaliser.
 pub fn mix(seed: u64, name: &str) -> u64 {
     let start = seed ^ 0xcbf2_9ce4_8422_2325;
     let hash = name
@@ -68,7 +68,8 @@ pub fn mix(seed: u64, name: &str) -> u64 {
 mod tests {
     use super::{Choice, Range, pick};
 
-    /// A seed always gives the same values, within what was declared; other seeds give others.
+    /// A seed always gives the same values, within the declared ranges. Other seeds give other
+    /// values.
     #[test]
     fn a_seed_picks_its_own_values() {
         let choices = [

@@ -1,9 +1,11 @@
-//! A lab done as a person does it: by what stands on the screen.
+//! Simulates a student who does a lab through the real screen.
 //!
-//! The person types the commands as they are displayed, or takes them with Tab, answers with a digit, and strays as people do:
-//! checks before doing anything, begins with the second command, answers wrongly first or late, leaves in the middle of each step (by `Esc q`, or the program is
-//! killed) and comes back, and changes the terminal's size. What is right must never be refused, what is wrong never accepted, and there
-//! must always be something to do. The right answers are the lab's; the names in them, the student's progress file's.
+//! The student types the displayed commands or accepts them with Tab, and answers with a digit.
+//! They also make common detours: checking too early, starting with the second command, answering
+//! wrongly or late, resizing the terminal, and leaving in the middle of each step (with `Esc q` or
+//! by killing the program). Right work must always be accepted, wrong work never, and there must
+//! always be something to do. The right answers come from the lab, and the node names in them from
+//! the progress file.
 
 mod glass;
 
@@ -18,35 +20,36 @@ use crate::lab::check::question::Options;
 use crate::lab::progress::{self, Progress, Student};
 use crate::lab::prove::Proof;
 use crate::lab::session::{Outcome, QuestionLine};
+use crate::lab::text::tr;
 use crate::lab::{Lab, Lang, Step, View, text, vars};
 use crate::tui::digits;
 
-/// So long without anything to do, or with a check that fails though all is done, is a dead end.
+/// The test fails if it makes no progress for this long.
 const PATIENCE: Duration = Duration::from_secs(120);
-/// A key that did nothing for so long was not heard.
+/// A key that has had no effect for this long is assumed to be lost.
 const MISSED: Duration = Duration::from_secs(10);
 
-/// Somebody before the screen.
+/// The simulated student.
 pub struct Person {
     lab: Arc<Lab>,
     glass: Glass,
     texts: Texts,
     size: (u16, u16),
-    /// Where the labs are, if they are not the course's own.
+    /// The folder of labs, if they are not built in.
     labs: Option<PathBuf>,
     state: PathBuf,
     seed: u64,
 }
 
-/// What there is to do.
+/// What the screen asks the student to do.
 #[derive(Debug, Clone, PartialEq)]
 enum Sees {
     Nothing,
-    /// This question is open; and a command is offered as well.
+    /// Answer this question. The flag is true if a command is offered as well.
     Question(usize, bool),
     Command(String),
     Check,
-    /// Only the step's beginning helps.
+    /// Restart the step.
     Stuck,
 }
 
@@ -83,7 +86,7 @@ impl Person {
             let failed =
                 self.step(at, step).err().map(|why| format!("{why}\n{}", self.glass.contents()));
             good &= failed.is_none();
-            // Where it cannot go on, the screen itself shows how.
+            // After a failure, let the screen show the solution so that later steps are tested.
             let stuck = failed.is_some() && self.solve().is_err();
             said(Proof {
                 step: step.id.clone(),
@@ -101,12 +104,12 @@ impl Person {
         good
     }
 
-    /// Waits until this is so.
+    /// Waits until the condition holds.
     fn wait(&mut self, mut so: impl FnMut(&mut Self) -> bool) -> Result<(), String> {
         let begun = Instant::now();
         while !so(self) {
             if begun.elapsed() > PATIENCE {
-                return Err("nothing happens".into());
+                return Err(tr!("lab-person-timeout"));
             }
             self.glass.look();
         }
@@ -117,7 +120,7 @@ impl Person {
         self.glass.offer() == Some(self.texts.get(id))
     }
 
-    /// Whether the next step is offered.
+    /// Returns true if the next step is offered.
     fn is_over(&self) -> bool {
         self.offers("offer-next") || self.offers("offer-next-on")
     }
@@ -130,7 +133,7 @@ impl Person {
             let screen = person.glass.contents();
             let [list, opening] =
                 ["app-tagline", "opening"].map(|id| screen.contains(&person.texts.get(id)));
-            // Enter again, where the world is still being closed.
+            // Enter is repeated because the previous world may still be closing.
             let key =
                 |rows: isize| ["k", "\r", "j"][usize::try_from(rows.signum() + 1).unwrap_or(1)];
             person.glass.types(person.glass.below(&title).filter(|_| list).map_or("", key));
@@ -139,10 +142,10 @@ impl Person {
         })
     }
 
-    /// Leaves in the middle, and comes back.
+    /// Leaves the lab and returns to it.
     fn leave(&mut self, politely: bool) -> Result<(), String> {
         if politely {
-            // What hangs may have done its work before it is given up.
+            // Wait for the prompt: a blocking command can be ticked before it exits.
             self.wait(|person| person.glass.grey().is_some())?;
             self.glass.menu("q");
         } else {
@@ -151,21 +154,21 @@ impl Person {
                 Glass::open(&self.state, self.labs.as_deref(), self.texts.lang(), self.size)?;
         }
         self.enter()?;
-        // Another window, and back.
+        // Resize the terminal and restore it.
         self.glass.resize(61, 21);
         self.glass.look();
         self.glass.resize(self.size.0, self.size.1);
         Ok(())
     }
 
-    /// The screen shows how the step is done.
+    /// Asks the screen to show the solution.
     fn solve(&mut self) -> Result<(), String> {
         self.glass.menu("W");
         self.glass.types("\r");
         self.wait(|person| person.is_over())
     }
 
-    /// The step as it stands in the progress file.
+    /// Returns the view of a step from the progress file.
     fn kept(&self, at: usize) -> View {
         let progress = Progress::open(&self.state.join("terrarium/progress"), &self.lab.id);
         let vars = vars::pick(&self.lab.vars, &self.lab.id, self.seed);
@@ -177,9 +180,9 @@ impl Person {
         let offer = self.glass.offer();
         let check = self.offers("offer-check");
         let questions = self.kept(at).questions(self.texts.lang());
-        // Where something runs, or stands in the prompt, digits go there.
+        // While a command is running or being typed, digits go to the shell.
         let hears = self.glass.grey().is_some() || self.glass.last_row().contains("Esc 1");
-        // One that has not come out yet may be answered anew, but need not.
+        // An unresolved question can be answered again, but need not be.
         let waits = |question: &QuestionLine| {
             hears && matches!(question.outcome, Outcome::Open | Outcome::Otherwise(_))
         };
@@ -191,7 +194,7 @@ impl Person {
             (None, Some(_)) if check => Sees::Check,
             (None, Some(line)) if !self.is_over() => Sees::Command(line),
             (None, None)
-                if ["offer-mend", "offer-watch", "offer-exercise"]
+                if ["offer-mend", "offer-watch", "offer-wait", "offer-exercise"]
                     .map(|id| Some(self.texts.get(id)))
                     .contains(&self.glass.grey()) =>
             {
@@ -207,27 +210,24 @@ impl Person {
         let (mut looked, mut left, mut written) =
             (false, false, step.lines.iter().all(|line| !line.exercise));
         let mut answered = BTreeMap::<usize, bool>::new();
-        // Who worked in another order may meet commands that go wrong; what is offered must lead on all the same.
+        // After working out of order, commands may fail, but the screen must still offer a way on.
         let (mut hurries, mut strict) = (way % 4 == 1 && step.lines.len() > 1, true);
         loop {
-            // A frame may be half drawn: what is seen twice is so.
+            // A frame may be half drawn, so act only on a state that is seen twice.
             let sees = self.sees(at);
-            // What is missing may come by itself.
+            // The missing result may still arrive by itself.
             let may_come = sees == Sees::Stuck && since.elapsed() < PATIENCE / 2;
             if sees == Sees::Nothing || sees != last || may_come {
                 last = sees;
                 if since.elapsed() > PATIENCE {
-                    return Err(
-                        "a dead end: there is nothing to do, or the check fails though all is done"
-                            .into(),
-                    );
+                    return Err(tr!("lab-person-dead-end"));
                 }
                 continue;
             }
             last = Sees::Nothing;
             if !std::mem::replace(&mut looked, true) {
                 if self.check()? {
-                    return Err("it passes though nothing was done".into());
+                    return Err(tr!("lab-test-passes-untouched"));
                 }
                 continue;
             }
@@ -237,10 +237,7 @@ impl Person {
                 }
                 Sees::Question(i, _) if strict || answered.get(&i) != Some(&true) => {
                     if answered.get(&i) == Some(&true) {
-                        return Err(format!(
-                            "the right answer to `{}` is refused",
-                            step.predict[i].id
-                        ));
+                        return Err(tr!("lab-person-refused", question = step.predict[i].id));
                     }
                     let right = (way + i) % 3 != 1 || answered.contains_key(&i);
                     if !self.answer(at, i, right)? {
@@ -262,9 +259,7 @@ impl Person {
                     answered.clear();
                 }
                 Sees::Stuck | Sees::Question(..) => {
-                    return Err(
-                        "only the step's beginning helps, though all was done in its order".into(),
-                    );
+                    return Err(tr!("lab-person-stuck"));
                 }
                 Sees::Command(_) => {
                     self.command(at, way, strict)?;
@@ -276,10 +271,7 @@ impl Person {
                     if self.check()? {
                         let wrong = answered.iter().find(|(_, right)| !**right);
                         return wrong.map_or(Ok(()), |(i, _)| {
-                            Err(format!(
-                                "it passes with a wrong answer to `{}`",
-                                step.predict[*i].id
-                            ))
+                            Err(tr!("lab-person-accepted", question = step.predict[*i].id))
                         });
                     }
                     continue;
@@ -290,7 +282,7 @@ impl Person {
         }
     }
 
-    /// Answers with the digit before the choice. Whether that was taken.
+    /// Types the digit of an option. Returns true if the answer was recorded.
     fn answer(&mut self, at: usize, question: usize, right: bool) -> Result<bool, String> {
         let (kept, asked) = (self.kept(at), &self.lab.steps[at].predict[question]);
         let names = &kept.record.steps.get(&kept.step().id).cloned().unwrap_or_default().names;
@@ -302,7 +294,7 @@ impl Person {
         };
         let question = &kept.questions(self.texts.lang())[question];
         let at_choice = question.choices.iter().position(|(choice, _)| (*choice == is) == right);
-        let at_choice = at_choice.ok_or("there is no such choice")?;
+        let at_choice = at_choice.ok_or("the question has no such option")?;
         let digit = digits(question)[at_choice].to_string();
         match self.glass.last_row().contains("Esc 1") {
             true => self.glass.menu(&digit),
@@ -316,7 +308,7 @@ impl Person {
                 .get(&id)
                 .is_some_and(|answer| answer.choice == choice)
         };
-        // Where another question came between, the digit went there: one looks again.
+        // If another question appeared in between, it received the digit. The caller retries.
         let since = Instant::now();
         let mut is_taken = false;
         self.wait(|person| {
@@ -327,16 +319,16 @@ impl Person {
         Ok(is_taken)
     }
 
-    /// Types the next command as it is displayed, or takes it with Tab, and waits until it is done.
+    /// Types the next command as displayed, or accepts it with Tab, and waits until it is done.
     fn command(&mut self, at: usize, way: usize, strict: bool) -> Result<(), String> {
         let done =
             |person: &Self| person.kept(at).record.steps[&person.lab.steps[at].id].typed.len();
         let before = done(self);
         let displayed = self.glass.command().or_else(|| self.glass.offer()).unwrap_or_default();
-        // What has no room in the prompt ends in dots: Tab takes all of it.
+        // A command too long for the prompt is truncated there, but Tab inserts all of it.
         let by_tab = way.is_multiple_of(2) || displayed.trim_end().ends_with('⋅');
         let line = if by_tab { "\t" } else { &displayed };
-        // Advice after a mistake need not be one of the step's commands; and messages are brought again and again.
+        // A fix need not be a listed command, and `lab deliver` has to be repeated.
         let free = !strict
             || displayed == "lab deliver"
             || self
@@ -346,22 +338,22 @@ impl Person {
                 .all(|listed| listed.line != displayed);
         let entered = self
             .enters(line, |person| done(person) > before || free && person.glass.grey().is_some());
-        entered.map_err(|_| format!("typed as displayed, it is not done: {displayed}"))
+        entered.map_err(|_| tr!("lab-person-not-done", line = displayed))
     }
 
-    /// Types a line, and waits until it is so.
+    /// Types a line and waits until the condition holds.
     fn enters(&mut self, line: &str, so: impl Fn(&Self) -> bool) -> Result<(), String> {
         self.glass.types(line);
         self.glass.look();
         self.glass.types("\r");
-        // What was offered before may still stand there.
+        // The previous suggestion may still be on the screen.
         (0..10).for_each(|_| self.glass.look());
         self.wait(|person| so(person))?;
         self.glass.look();
         Ok(())
     }
 
-    /// Where to write the command is the exercise, the person knows it.
+    /// Types the commands that are the exercise.
     fn write(&mut self, at: usize, step: &Step) -> Result<(), String> {
         let kept = self.kept(at);
         for to_type in step.lines.iter().filter(|line| line.exercise) {
@@ -371,7 +363,7 @@ impl Person {
         self.wait(|person| person.offers("offer-check"))
     }
 
-    /// Checks. Whether the step is passed.
+    /// Runs a check. Returns true if the step passed.
     fn check(&mut self) -> Result<bool, String> {
         let verdicts =
             ["check-passed", "check-failed", "offer-answer"].map(|id| self.texts.get(id));
@@ -379,7 +371,7 @@ impl Person {
             let row = person.glass.last_row();
             verdicts.iter().position(|verdict| row.starts_with(verdict))
         };
-        // The one before stands for some seconds.
+        // The previous verdict stays on the screen for a few seconds.
         self.wait(|person| verdict(person).is_none())?;
         self.glass.menu("c");
         self.wait(|person| verdict(person).is_some())?;

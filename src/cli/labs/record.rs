@@ -1,4 +1,4 @@
-//! `terrarium lab record`: a shell in a world, and at its end the draft of a lab.
+//! `terrarium lab record`: opens a shell in a world and writes the draft of a lab when it exits.
 
 use std::path::Path;
 use std::process::Command;
@@ -12,27 +12,27 @@ use crate::lab::record::draft;
 use crate::tools::output::{texts, told};
 use crate::world::wire;
 
-/// Notes each line that ended, with its status and its number in the history.
+/// The shell's startup file. It logs each command with its exit status and history number.
 const START: &str = r#"[ -r ~/.bashrc ] && . ~/.bashrc
 unset HISTCONTROL HISTIGNORE HISTTIMEFORMAT
 complete -C lab lab
 PROMPT_COMMAND='printf "%s %s\0" $? "$(builtin history 1)" >> /tmp/record.lines'
 "#;
 
-/// How long what was done may take to have its effect.
+/// How long to wait for the commands to take effect.
 const SETTLES: Duration = Duration::from_secs(10);
 
-/// Inside a world: lets the author do the step, and writes the draft into a new folder.
+/// Runs the author's shell inside the world, and writes the draft to a new folder.
 pub fn record(folder: &Path, nodes: usize) -> Result<(), String> {
     let stage = Live::connect(&wire::socket_path(), "check")
-        .map_err(|e| format!("reaching the keeper: {e}"))?;
+        .map_err(|e| crate::lab::text::tr!("lab-cannot-connect", why = e))?;
     let context = Context::begin(Arc::new(stage));
     let said = |e: std::io::Error| format!("{}: {e}", folder.display());
     eprintln!("{}", texts().get("record-hello"));
     std::fs::write("/tmp/record.bashrc", START).map_err(said)?;
     Command::new("bash").args(["--rcfile", "/tmp/record.bashrc", "-i"]).status().map_err(said)?;
     if nodes > 0 {
-        // A minority finds no leader.
+        // This times out if the author left only a minority running.
         let _ = wait(
             &context,
             &serde_yaml::from_str("one_leader: {}").map_err(|e| e.to_string())?,
@@ -49,7 +49,8 @@ pub fn record(folder: &Path, nodes: usize) -> Result<(), String> {
     Ok(())
 }
 
-/// The lines that went well. The shell notes the last one again where nothing was typed, and first one from before.
+/// Returns the commands that succeeded. The log starts with an old history entry, and an empty line
+/// repeats the previous entry.
 fn typed(notes: &str) -> Vec<String> {
     let notes = notes.split_terminator('\0').map(|note| {
         let (status, rest) = note.split_once(' ').unwrap_or_default();

@@ -1,4 +1,4 @@
-//! What a client is answered, through a node's client port.
+//! Checks the reply to a request on a node's client port.
 
 use std::time::Duration;
 
@@ -8,11 +8,12 @@ use serde_json::Value;
 use super::{CheckResult, Context, Evaluate, PATIENCE};
 use crate::world::Command;
 
-/// After how long without an answer nobody is expected to answer any more. In slow motion an answer takes a second or two.
+/// How long to wait before concluding that no reply will come. In slow motion, a reply takes a
+/// second or two.
 const SILENCE: Duration = Duration::from_secs(5);
 
-/// `client: {node: leader, words: GET x, is: 5}`: a client that asks this is answered that. Or `fails: true`: it gets an
-/// error, or no answer in time.
+/// `client: {node: leader, words: GET x, is: 5}`: the request gets this reply. With `fails: true`,
+/// it gets an error or times out.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Client {
@@ -20,17 +21,24 @@ pub struct Client {
     pub node: String,
     /// The request.
     pub words: String,
-    /// The answer that is hoped for.
+    /// The expected reply.
     #[serde(default)]
     pub is: Option<String>,
-    /// An error is hoped for.
+    /// Whether an error is expected.
     #[serde(default)]
     pub fails: bool,
 }
 
 impl Evaluate for Client {
     fn evaluate(&self, context: &Context) -> CheckResult {
-        let (node, request) = (context.name(&self.node), context.fill(&self.words));
+        let request = context.fill(&self.words);
+        let Some(node) = context.word(&self.node) else {
+            let mut result = CheckResult::new("client", false, "nobody");
+            // There is no node to name in a command that the student could try.
+            (result.hoped.key, result.look.key) =
+                ("client.hoped_nobody".into(), "client.look_nobody".into());
+            return result.with("request", request);
+        };
         let words: Vec<_> = request.split_whitespace().map(str::to_owned).collect();
         let limit = if self.fails { SILENCE } else { PATIENCE };
         let answer = context.ask_within(limit, Command::Client(node.clone(), words));
@@ -40,7 +48,7 @@ impl Evaluate for Client {
                 let text = plain(&value);
                 (!self.fails && wanted.as_ref().is_none_or(|w| *w == text), "answered", text)
             }
-            Err(why) => (self.fails && context.word(&self.node).is_some(), "failed", why),
+            Err(why) => (self.fails, "failed", why),
         };
         let mut result =
             CheckResult::new("client", passed, saw).with("node", node).with("request", request);
@@ -52,7 +60,7 @@ impl Evaluate for Client {
     }
 }
 
-/// A reply in words: a text without quotes, `nil` for null.
+/// Formats a reply: a string without quotes, and `nil` for null.
 pub(super) fn plain(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),

@@ -1,4 +1,4 @@
-//! The world's clock.
+//! Checks the world's clock.
 
 use serde::Deserialize;
 
@@ -8,9 +8,9 @@ use super::{CheckResult, Context, Evaluate, word};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Clock {
-    /// Clocks and links stand still.
+    /// Timers and messages are stopped.
     Frozen,
-    /// They run.
+    /// Timers and messages run.
     Running,
 }
 

@@ -1,7 +1,7 @@
-//! An entry of the replicated log: committed, or not.
+//! Checks whether a log entry is committed or applied.
 //!
-//! The entry is named by its text (`SET tea 42`), for its index is not known beforehand; `'* *'` is any that a client wrote. Of several
-//! entries with that text the last one counts.
+//! An entry is identified by its text (`SET tea 42`), because its index is not known in advance.
+//! `'* *'` matches any entry that a client wrote. If several entries match, the last one counts.
 
 use serde::Deserialize;
 
@@ -9,40 +9,54 @@ use super::{CheckResult, Context, Evaluate};
 use crate::lab::pattern::{Bound, unify};
 use crate::world::raft::Node;
 
-/// `committed: {entry: SET x 5}`: it is in the logs of a majority of all nodes, and a majority knows it committed.
+/// `committed: {entry: SET x 5}`: a majority of all nodes know that the entry is committed.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Committed {
     /// The entry's text.
     pub entry: String,
-    /// Which nodes must know it committed; without this a majority of all.
+    /// The nodes that must know it. By default, any majority.
     #[serde(default)]
     pub on: Vec<String>,
 }
 
-/// `not_committed: {entry: SET x 5, held_by: 2}`: it is in the log of at least so many nodes (1 if not said), and none
-/// of the nodes knows it committed. An equal entry that was committed when the step began is another one.
+/// `not_committed: {entry: SET x 5, held_by: 2}`: the entry is in at least `held_by` logs, and no
+/// node has committed it. Equal entries that were committed before the step are ignored.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NotCommitted {
     /// The entry's text.
     pub entry: String,
-    /// How many logs must hold it.
+    /// The number of logs that must contain it. The default is 1.
     #[serde(default = "one")]
     pub held_by: usize,
+    /// Whether only the logs of live nodes count towards `held_by`.
+    #[serde(default)]
+    pub live: bool,
+}
+
+/// `applied: {entry: SET x 5, on: [n2]}`: the nodes have applied the entry to their state machines.
+#[derive(Debug, Clone, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Applied {
+    /// The entry's text.
+    pub entry: String,
+    /// The nodes. By default, all live ones.
+    #[serde(default)]
+    pub on: Vec<String>,
 }
 
 fn one() -> usize {
     1
 }
 
-/// The index of the last entry with this text in a node's log.
+/// Returns the index of the last entry with this text in a node's log.
 fn index(node: &Node, entry: &str) -> Option<u64> {
     let fits = |text: &str| unify(&entry.into(), &text.into(), &mut Bound::new());
     node.log.iter().rev().find(|e| fits(&e.text)).map(|e| e.index)
 }
 
-/// The names of the nodes that `holds` is true of.
+/// Returns the names of the nodes that satisfy `holds`.
 fn who(context: &Context, holds: impl Fn(&Node) -> bool) -> Vec<String> {
     context
         .world
@@ -54,7 +68,7 @@ fn who(context: &Context, holds: impl Fn(&Node) -> bool) -> Vec<String> {
         .collect()
 }
 
-/// Names for a text; `–` for none.
+/// Joins names for a message, or returns `–` if there are none.
 fn list(names: &[String]) -> String {
     if names.is_empty() { "–".into() } else { names.join(", ") }
 }
@@ -92,7 +106,7 @@ impl Evaluate for NotCommitted {
                 .map(|(name, _)| name.clone())
                 .collect()
         };
-        let has = names(&|name, node| new(name, node).is_some());
+        let has = names(&|name, node| (node.alive || !self.live) && new(name, node).is_some());
         let knows = names(&|name, node| new(name, node).is_some_and(|i| node.commit >= i));
         let saw = match (has.is_empty(), knows.is_empty()) {
             (true, _) => "nowhere",
@@ -106,5 +120,22 @@ impl Evaluate for NotCommitted {
             .with("has", list(&has))
             .with("knows", list(&knows))
             .with("held_by", self.held_by)
+    }
+}
+
+impl Evaluate for Applied {
+    fn evaluate(&self, context: &Context) -> CheckResult {
+        let entry = context.fill(&self.entry);
+        let done = who(context, |node| index(node, &entry).is_some_and(|i| node.applied >= i));
+        let wanted = if self.on.is_empty() {
+            who(context, |node| node.alive)
+        } else {
+            self.on.iter().map(|word| context.name(word)).collect()
+        };
+        let passed = !wanted.is_empty() && wanted.iter().all(|name| done.contains(name));
+        CheckResult::new("applied", passed, "saw")
+            .with("entry", entry)
+            .with("done", list(&done))
+            .with("wanted", list(&wanted))
     }
 }

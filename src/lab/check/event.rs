@@ -1,4 +1,4 @@
-//! Events seen in this step, one after another.
+//! Checks that a sequence of events occurred during the step.
 
 use std::fmt;
 
@@ -11,12 +11,13 @@ use super::{CheckResult, Context, Evaluate};
 use crate::lab::pattern::Row;
 use crate::world::Event;
 
-/// `seen: [A, B]`: an event that fits A, and later one that fits B; or `seen: {events: [A, B], also: [C], never: [D]}`:
-/// and, under the same `$names`, one that fits C at any time and none that fits D. See [`crate::lab::pattern`].
+/// `seen: [A, B]`: an event matches A, and a later one matches B. The long form, `seen: {events:
+/// [A, B], also: [C], never: [D]}`, also requires an event that matches C and none that matches D,
+/// with the same `$names`. See [`crate::lab::pattern`].
 #[derive(Debug, Clone, PartialEq)]
 pub struct Seen(pub Row);
 
-/// Reads either form by hand, so that a mistake is reported at its own line.
+/// Reads either form. An untagged enum would lose the line number of an error.
 struct Written;
 
 impl<'de> Deserialize<'de> for Seen {
@@ -59,14 +60,14 @@ impl Evaluate for Seen {
         };
         let result = CheckResult::new("seen", seen.reached == of, saw);
         match context.events.iter().find(|event| result.passed && event.seq == seen.at) {
-            Some(event) => told(result, event),
+            Some(event) => with_event(result, event),
             None => result,
         }
     }
 }
 
-/// The result with what the event tells, in the words of its kind (`seen.raft_state`) if there are any.
-fn told(mut result: CheckResult, event: &Event) -> CheckResult {
+/// Adds the event's fields to the result, and prefers a message for its kind (`seen.raft_state`).
+fn with_event(mut result: CheckResult, event: &Event) -> CheckResult {
     let what = serde_json::to_value(&event.what).unwrap_or_default();
     let inside = |value: &Value| {
         value.as_object().and_then(|map| map.iter().next().map(|(k, v)| (k.clone(), v.clone())))

@@ -1,23 +1,23 @@
-//! A file of the world.
+//! Checks a file in the world.
 
 use serde::Deserialize;
 
 use super::{CheckResult, Context, Evaluate};
 
-/// `file: {path: /mnt/a, contains: hello}`: the file is there and its content is as said. Read by `cat` in the world, so
-/// that it is what a student would see; with `on: server2`, as that server sees it.
+/// `file: {path: /mnt/a, contains: hello}`: the file exists and has this content. It is read with
+/// `cat` inside the world, so the check sees what the student sees.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct File {
     /// Its absolute path.
     pub path: String,
-    /// The server whose file system is meant; without it, the world's own.
+    /// The server on which to read it. By default, the one with the student's shell.
     #[serde(default)]
     pub on: Option<String>,
     /// It contains this text.
     #[serde(default)]
     pub contains: Option<String>,
-    /// It is exactly this text, but for white space at the end.
+    /// It equals this text, ignoring trailing whitespace.
     #[serde(default)]
     pub equal: Option<String>,
     /// It must not exist.
@@ -29,7 +29,8 @@ impl Evaluate for File {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let path = context.fill(&self.path);
         let quoted = format!("'{}'", path.replace('\'', r"'\''"));
-        // What cannot be reached is not absent.
+        // An unreachable file must not count as absent. Stored evidence is looked up by this exact
+        // line, so changing it would invalidate existing submissions.
         let there = format!(
             "case $(LC_ALL=C ls -d -- {quoted} 2>&1) in *': No such file'*|*': Not a dir'*) exit 44;; esac; cat -- {quoted}"
         );
@@ -47,7 +48,7 @@ impl Evaluate for File {
             }
             Err(why) => CheckResult::new("file", false, "unreadable").with("why", why),
         };
-        // Where to look is said as it must be typed in the world's own shell.
+        // Suggest a command that works in the student's shell.
         let mut result = match self.on.as_ref().map(|server| context.name(server)) {
             Some(on) => result
                 .with("cat", format!("lab on {on} cat {path}"))

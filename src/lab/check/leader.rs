@@ -1,24 +1,40 @@
-//! How many leaders there are.
+//! Checks the number of leaders.
 
 use serde::Deserialize;
 
 use super::{CheckResult, Context, Evaluate};
 use crate::lab::selector::role_of;
 
-/// `one_leader: {}`: exactly one live node leads in the highest term, and a majority of all nodes follows it there.
+/// `one_leader: {}`: exactly one live node is a leader, and a majority of all nodes follow it in
+/// its term.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OneLeader {
-    /// Machines that must not be it.
+    /// Nodes that must not be the leader.
     #[serde(default)]
     pub not: Vec<String>,
 }
 
-/// `leaders: {are: 2}`: so many live nodes take themselves for the leader, each in a term of its own; `{are: 0}`: nobody leads.
+/// `leaders: {are: 2}`: this many live nodes consider themselves the leader.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Leaders {
     pub are: usize,
+}
+
+/// `no_leader: {}`: the cluster exists and no live node is a leader.
+#[derive(Debug, Clone, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NoLeader {}
+
+impl Evaluate for NoLeader {
+    fn evaluate(&self, context: &Context) -> CheckResult {
+        let leaders: Vec<_> = leaders(context).into_iter().map(|(name, _)| name).collect();
+        let passed = leaders.is_empty() && !context.world.raft.nodes.is_empty();
+        CheckResult::new("no_leader", passed, if leaders.is_empty() { "none" } else { "some" })
+            .with("leader", leaders.join(", "))
+            .with("roles", roles(context))
+    }
 }
 
 impl Evaluate for Leaders {
@@ -63,7 +79,7 @@ impl Evaluate for OneLeader {
     }
 }
 
-/// The live leaders with their terms, by term.
+/// Returns the live leaders and their terms, sorted by term.
 fn leaders(context: &Context) -> Vec<(String, u64)> {
     let all = context.world.raft.nodes.iter();
     let all = all.filter(|(name, node)| context.world.runs(name) && role_of(node) == "leader");
@@ -72,7 +88,7 @@ fn leaders(context: &Context) -> Vec<(String, u64)> {
     leaders
 }
 
-/// Every node with its role, for a text: `n1 follower, n2 down`.
+/// Lists every node with its role: `n1 follower, n2 down`.
 fn roles(context: &Context) -> String {
     context
         .world

@@ -1,4 +1,4 @@
-//! The rule of a link.
+//! Checks the state of a link between two machines.
 
 use serde::Deserialize;
 
@@ -13,20 +13,24 @@ pub struct Link {
     pub from: String,
     /// The receiving machine.
     pub to: String,
-    /// What the link is.
+    /// The expected state.
     pub is: Is,
 }
 
-/// What a link can be.
+/// The state of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Is {
-    /// Everything passes at once.
+    /// Messages are delivered normally.
     Clear,
-    /// Nothing passes.
+    /// Messages are dropped.
     Cut,
     /// Messages wait to be delivered by hand.
     Held,
+    /// A share of the messages is dropped.
+    Lossy,
+    /// Messages are delayed.
+    Slow,
 }
 
 impl Evaluate for Link {
@@ -34,12 +38,14 @@ impl Evaluate for Link {
         let (from, to) = (context.name(&self.from), context.name(&self.to));
         let rule = context.world.links.rule(&from, &to);
         let passed = match self.is {
-            // To nobody leads no link.
+            // A selector that matches no node has no link.
             Is::Clear => {
                 rule.is_clear()
                     && [&self.from, &self.to].iter().all(|word| context.word(word).is_some())
             }
             Is::Cut => rule.cut,
+            Is::Lossy => rule.loss > 0,
+            Is::Slow => rule.delay_ms > 0,
             Is::Held => rule.held && !rule.cut,
         };
         let wanted = word(self.is);

@@ -1,20 +1,20 @@
-//! Checks made of checks.
+//! Combines checks.
 
 use serde::Deserialize;
 
 use super::{Check, CheckResult, Context, Evaluate, Needs};
 
-/// `all: [A, B]`: each of them holds. Speaks with the words of the first that does not.
+/// `all: [A, B]`: every check passes. Reports the first one that fails.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(transparent)]
 pub struct All(pub Vec<Check>);
 
-/// `any: [A, B]`: one of them holds. Speaks with the words of the first that does, or of the first.
+/// `any: [A, B]`: at least one check passes. Reports the first one that passes, or else the first.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(transparent)]
 pub struct Any(pub Vec<Check>);
 
-/// `not: A`: it does not hold. It has seen what A saw; name what is hoped for with `as`.
+/// `not: A`: the check fails. Reports what A observed; use `as` to describe what is expected.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(transparent)]
 pub struct Not(pub Box<Check>);

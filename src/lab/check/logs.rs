@@ -1,4 +1,4 @@
-//! The logs as they lie on the nodes' disks.
+//! Checks the logs on the nodes' disks.
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -7,22 +7,66 @@ use super::{CheckResult, Context, Evaluate};
 use crate::raft::EntryView;
 use crate::world::Command;
 
-/// `logs_equal: {}`: the logs of all nodes are equal on disk, entry by entry, as far back as both reach.
+/// `logs_equal: {of: [n1, n2]}`: the logs on disk are equal, entry by entry.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct LogsEqual {}
+pub struct LogsEqual {
+    /// The nodes. By default, all of them.
+    #[serde(default)]
+    pub of: Vec<String>,
+}
 
-/// A node's log from its disk.
+/// `on_disk: {node: n1, entry: SET x 5}`: the node's log on disk contains the entry.
+#[derive(Debug, Clone, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct OnDisk {
+    pub node: String,
+    /// The entry's text.
+    pub entry: String,
+    /// Whether the entry must be absent. Equal entries committed before the step are ignored.
+    #[serde(default)]
+    pub absent: bool,
+}
+
+impl Evaluate for OnDisk {
+    fn evaluate(&self, context: &Context) -> CheckResult {
+        let (node, entry) = (context.name(&self.node), context.fill(&self.entry));
+        let mut result = match log(context, &node) {
+            Err(why) => CheckResult::new("on_disk", false, "unreadable").with("why", why),
+            Ok(log) => {
+                let committed = context.start.raft.nodes.get(&node).map_or(0, |node| node.commit);
+                let counts = |one: &&EntryView| !self.absent || one.index > committed;
+                let tail: Vec<_> = log.iter().rev().take(3).map(show).collect();
+                match log.iter().filter(counts).rfind(|one| one.text == entry) {
+                    Some(found) => CheckResult::new("on_disk", !self.absent, "there")
+                        .with("index", found.index)
+                        .with("term", found.term),
+                    None => CheckResult::new("on_disk", self.absent, "absent")
+                        .with("tail", tail.join(" ← ")),
+                }
+            }
+        };
+        if self.absent {
+            result.hoped.key = "on_disk.hoped_absent".into();
+        }
+        result.with("node", node).with("entry", entry)
+    }
+}
+
+/// Reads a node's log from its disk.
 fn log(context: &Context, node: &str) -> Result<Vec<EntryView>, String> {
     let answer = context.ask(Command::Log(node.into()))?;
     let entries = answer.get("entries").cloned().unwrap_or(Value::Null);
-    serde_json::from_value(entries)
-        .map_err(|e| format!("the log of {node} is not what I know: {e}"))
+    serde_json::from_value(entries).map_err(|e| format!("unexpected reply from {node}: {e}"))
 }
 
 impl Evaluate for LogsEqual {
     fn evaluate(&self, context: &Context) -> CheckResult {
-        let nodes: Vec<String> = context.world.raft.nodes.keys().cloned().collect();
+        let nodes: Vec<String> = if self.of.is_empty() {
+            context.world.raft.nodes.keys().cloned().collect()
+        } else {
+            self.of.iter().map(|word| context.name(word)).collect()
+        };
         let (names, mut logs) = (nodes.join(", "), Vec::new());
         for node in &nodes {
             match log(context, node) {
@@ -57,8 +101,8 @@ impl Evaluate for LogsEqual {
     }
 }
 
-/// The first place where two logs differ, in words; entries before the later of the two beginnings do not count
-/// (a snapshot replaced them).
+/// Returns the first pair of entries that differ. Entries that one of the nodes has replaced with a
+/// snapshot are skipped.
 fn difference(a: &[EntryView], b: &[EntryView]) -> Option<(String, String)> {
     let start = |log: &[EntryView]| log.first().map_or(0, |e| e.index);
     let from = start(a).max(start(b));

@@ -1,30 +1,32 @@
-//! Checks: questions to the system, with an answer in words.
+//! Checks: conditions on the world that explain their result.
 //!
-//! A check looks at the world, the events of this step, the client port, the logs on disk or a file, and gives a
-//! [`CheckResult`]: passed or not, and in either case what it saw, what it hoped for and where to look. The words are keys
-//! of texts (`labs/checks.*.yaml`, or the step's own `says`).
+//! A check examines the world's state, the step's events, a client port, a log or a file. Its
+//! [`CheckResult`] says whether it passed, what it expected, what it observed and where the student
+//! can look. These messages are keys into `labs/checks.*.yaml` or the step's `says`.
 //!
-//! Each kind of check is a small module with one type that deserializes from YAML and has a [`Evaluate`]; the table at the
-//! end of this file names it. In a lab a check is a map with the kind as its key:
+//! Each kind of check is a type that deserializes from YAML and implements [`Evaluate`]. The table
+//! at the end of this file lists them. In a lab, a check is a map with its kind as the key:
 //!
 //! ```yaml
 //! - node: {who: was:leader, is: down}
 //! - seen: [{raft: {state: {role: candidate}}}]
-//!   as: candidacy            # a text of the step that says what is hoped for
+//!   as: candidacy            # the step's message that describes what is expected
 //! ```
 
 pub use event::Seen;
-pub(in crate::lab) use union::server;
 
 mod client;
 mod clock;
+mod container;
 mod entry;
 mod event;
+pub(super) mod fact;
 mod file;
 mod leader;
 mod link;
 mod logic;
 mod logs;
+mod mount;
 mod node;
 mod process;
 pub mod question;
@@ -32,6 +34,7 @@ mod shell;
 #[cfg(test)]
 mod tests;
 mod union;
+mod volume;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -46,36 +49,35 @@ use self::question::{Question, Truths};
 use super::pattern::Words;
 use super::selector::{Scene, word};
 use super::stage::{Shelled, Stage};
-use super::text::{Message, fill};
+use super::text::{Message, fill, tr};
 use super::vars::Vars;
 use crate::world::{Command, Event, World};
 
-/// What a check found.
+/// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckResult {
-    /// Whether it is as hoped.
+    /// Whether the check passed.
     pub passed: bool,
-    /// What was seen.
+    /// What was observed.
     pub saw: Message,
-    /// What was hoped for.
+    /// What was expected.
     pub hoped: Message,
     pub look: Message,
 }
 
 impl CheckResult {
-    /// A result of the check kind `kind`, whose texts are `kind.saw`, `kind.hoped` and `kind.look`; `saw` is the last
-    /// word of the first one's key.
+    /// Creates a result with the messages `{kind}.{saw}`, `{kind}.hoped` and `{kind}.look`.
     pub fn new(kind: &str, passed: bool, saw: &str) -> Self {
         let text = |word: &str| Message::new(format!("{kind}.{word}"));
         Self { passed, saw: text(saw), hoped: text("hoped"), look: text("look") }
     }
 
-    /// What was seen, if it is as hoped.
+    /// Returns the observation if the check passed.
     pub fn shown(self) -> Option<Message> {
         self.passed.then_some(self.saw)
     }
 
-    /// The result with one more argument for all its texts.
+    /// Adds an argument to all three messages.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl ToString) -> Self {
         for message in [&mut self.saw, &mut self.hoped, &mut self.look] {
@@ -85,26 +87,26 @@ impl CheckResult {
     }
 }
 
-/// What a check may look at.
+/// The inputs of a check.
 #[derive(Clone)]
 pub struct Context {
     /// The running world.
     pub stage: Arc<dyn Stage>,
-    /// The world now.
+    /// The current state of the world.
     pub world: Arc<World>,
     /// The world when the step began.
     pub start: Arc<World>,
     /// The events of this step, oldest first.
     pub events: Vec<Arc<Event>>,
-    /// The student's own names and numbers.
+    /// The student's own values.
     pub vars: Vars,
     /// The step's questions.
     pub questions: Arc<Vec<Question>>,
-    /// The student's answers so far: question → choice.
+    /// The student's answers so far, by question.
     pub answers: BTreeMap<String, String>,
-    /// How questions came out so far.
+    /// The questions resolved so far.
     pub truths: Truths,
-    /// Set when the student does not want to wait any more.
+    /// Set when the student cancels the operation.
     pub cancelled: Arc<AtomicBool>,
 }
 
@@ -112,7 +114,7 @@ pub struct Context {
 pub const PATIENCE: Duration = Duration::from_secs(15);
 
 impl Context {
-    /// A step without questions that begins now.
+    /// Creates the context of a step that starts now and has no questions.
     pub fn begin(stage: Arc<dyn Stage>) -> Self {
         let world = stage.world();
         Self {
@@ -128,7 +130,7 @@ impl Context {
         }
     }
 
-    /// The same context with the world and the events as they are now.
+    /// Returns a copy with the current state and events.
     #[must_use]
     pub fn now(&self) -> Self {
         Self {
@@ -138,17 +140,17 @@ impl Context {
         }
     }
 
-    /// What selectors are looked up in.
+    /// Returns the states in which selectors are looked up.
     pub fn scene(&self) -> Scene<'_> {
         Scene { now: &self.world, start: &self.start }
     }
 
-    /// The text with the student's own values, and machines for selectors, in its holes.
+    /// Fills placeholders with the student's values and the nodes that selectors match now.
     pub fn fill(&self, text: &str) -> String {
         fill(text, &|name| self.vars.get(name).cloned().or_else(|| self.selected(name)))
     }
 
-    /// The text of a line that a person is to type: machines are those of when the step began.
+    /// Fills placeholders like [`Self::fill`], but with the roles at the start of the step.
     pub fn at_start(&self, text: &str) -> String {
         let then = Scene { now: &self.start, start: &self.start };
         fill(text, &|name| {
@@ -159,68 +161,75 @@ impl Context {
         })
     }
 
-    /// The machine of a selector written in a hole; a word that is no selector is nothing.
+    /// Resolves a placeholder as a selector. Returns `None` if it is not one.
     fn selected(&self, word: &str) -> Option<String> {
         self.scene().find(word).ok().filter(|found| found != word)
     }
 
-    /// A word of a pattern or a check: holes filled, then looked up as a selector. `None` if no machine fits.
+    /// Fills a word's placeholders and resolves it as a selector. Returns `None` if no node
+    /// matches.
     pub fn word(&self, word: &str) -> Option<String> {
         self.scene().find(&self.fill(word)).ok()
     }
 
-    /// The machine that `word` selects, or the word itself if there is none (for a text).
+    /// Returns the node that `word` selects, or else the word itself, for use in a message.
     pub fn name(&self, word: &str) -> String {
         self.word(word).unwrap_or_else(|| word.into())
     }
 
-    /// Parses a lab's command line for this student and this moment.
+    /// Parses a lab's command line and resolves its placeholders and selectors.
     pub fn command(&self, line: &str) -> Result<Command, String> {
         let command = self.fill(line).parse::<Command>().map_err(|e| e.to_string())?;
         self.scene().resolve(command).map_err(|e| e.to_string())
     }
 
-    /// Asks the world something that may take long, at most [`PATIENCE`].
+    /// Runs a command, waiting at most [`PATIENCE`].
     pub fn ask(&self, command: Command) -> Result<Value, String> {
         self.ask_within(PATIENCE, command)
     }
 
-    /// The same, at most for this long.
+    /// Runs a command, waiting at most `limit`.
     pub fn ask_within(&self, limit: Duration, command: Command) -> Result<Value, String> {
         let stage = self.stage.clone();
-        self.patiently(limit, move || stage.run(command))
+        self.cancellable(limit, move || stage.run(command))
     }
 
-    /// Runs a shell line in the world, at most [`PATIENCE`].
+    /// Runs a shell line in the world, waiting at most [`PATIENCE`].
     pub fn shell(&self, line: &str) -> Result<Shelled, String> {
-        let (stage, line) = (self.stage.clone(), self.fill(line));
-        self.patiently(PATIENCE, move || stage.shell(&line, PATIENCE))
+        self.shell_within(PATIENCE, line)
     }
 
-    /// Whether the student does not want to wait any more.
+    /// Runs a shell line in the world, waiting at most `limit`.
+    pub(super) fn shell_within(&self, limit: Duration, line: &str) -> Result<Shelled, String> {
+        let (stage, line) = (self.stage.clone(), self.fill(line));
+        self.cancellable(limit, move || stage.shell(&line, limit))
+    }
+
+    /// Returns true if the student has cancelled the operation.
     pub fn is_cancelled(&self) -> bool {
         self.cancelled.load(Relaxed)
     }
 
-    /// Does blocking work on a thread of its own, so that Esc is heard. An answer after the limit goes nowhere.
-    fn patiently<T: Send + 'static>(
+    /// Runs blocking work on its own thread, so that it can be cancelled. A late result is
+    /// discarded.
+    fn cancellable<T: Send + 'static>(
         &self,
         limit: Duration,
         work: impl FnOnce() -> Result<T, String> + Send + 'static,
     ) -> Result<T, String> {
         let (done, answer) = std::sync::mpsc::channel();
-        let patient = std::thread::Builder::new().name("patient".into());
-        patient.spawn(move || done.send(work())).map_err(|e| format!("starting a thread: {e}"))?;
+        let thread = std::thread::Builder::new().name("check".into());
+        thread.spawn(move || done.send(work())).map_err(|e| format!("starting a thread: {e}"))?;
         let deadline = Instant::now() + limit;
         loop {
             match answer.recv_timeout(Duration::from_millis(50)) {
                 Ok(result) => return result,
                 Err(std::sync::mpsc::RecvTimeoutError::Disconnected) => {
-                    return Err("the world gave no answer".into());
+                    return Err(tr!("lab-no-reply"));
                 }
                 Err(_) if self.is_cancelled() => return Err("cancelled".into()),
                 Err(_) if Instant::now() >= deadline => {
-                    return Err(format!("no answer in {} s", limit.as_secs()));
+                    return Err(tr!("lab-reply-timeout", seconds = limit.as_secs()));
                 }
                 Err(_) => {}
             }
@@ -238,16 +247,16 @@ impl Words for Context {
     }
 }
 
-/// What every kind of check can do.
+/// The behaviour of a kind of check.
 pub trait Evaluate {
-    /// Looks, and says what it found.
+    /// Evaluates the check.
     fn evaluate(&self, context: &Context) -> CheckResult;
 
-    /// The questions, variables and texts of the step that it needs, for the linter.
+    /// Adds the questions and texts that the check refers to, for the linter.
     fn needs(&self, _needs: &mut Needs) {}
 }
 
-/// What a step must have for its checks to make sense.
+/// The questions and texts that a step must define.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Needs {
     /// Ids of questions.
@@ -256,18 +265,18 @@ pub struct Needs {
     pub says: Vec<String>,
 }
 
-/// A check of any kind, and how the step itself calls what it hopes for.
+/// A check of any kind, with an optional message from the step.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Check {
-    /// What is looked at.
+    /// The condition.
     pub kind: Kind,
-    /// The step's text that says what is hoped for, and once it is so what was seen, in place of the kind's own. `KEY-saw`
-    /// (what is so instead) and `KEY-look` may stand beside it.
+    /// The key of a step's message that replaces the default description. The optional messages
+    /// `KEY-saw` and `KEY-look` replace the text for a failure and the suggestion where to look.
     pub named: Option<String>,
 }
 
 impl Check {
-    /// Looks, and says what it found.
+    /// Evaluates the check.
     pub fn evaluate(&self, context: &Context) -> CheckResult {
         let mut result = self.kind.evaluate(context);
         if let Some(key) = &self.named {
@@ -279,7 +288,8 @@ impl Check {
         result
     }
 
-    /// Whether it looks at the world's picture and its events alone, so that it may look again and again.
+    /// Returns true if the check reads only the world's state and events, so that repeating it has
+    /// no side effects.
     pub fn only_watches(&self) -> bool {
         match &self.kind {
             Kind::All(logic::All(checks)) | Kind::Any(logic::Any(checks)) => {
@@ -289,12 +299,13 @@ impl Check {
             Kind::Client(_) | Kind::Shell(_) | Kind::File(_) | Kind::Union(_) | Kind::Served(_) => {
                 false
             }
-            Kind::LogsEqual(_) => false,
+            Kind::LogsEqual(_) | Kind::OnDisk(_) | Kind::Mount(_) => false,
+            Kind::Container(container) => container.config.is_empty(),
             _ => true,
         }
     }
 
-    /// What the step must have for this check.
+    /// Adds the questions and texts that the check refers to.
     pub fn needs(&self, needs: &mut Needs) {
         needs.says.extend(self.named.clone());
         self.kind.needs(needs);
@@ -309,9 +320,9 @@ impl<'de> Deserialize<'de> for Check {
     }
 }
 
-/// A check with one more key beside it, such as `within` of a wait.
+/// Reads a check that may have one additional key, such as `within` in a `wait`.
 pub(super) struct CheckVisitor {
-    /// The name of the further key.
+    /// The name of the additional key.
     pub extra: Option<&'static str>,
 }
 
@@ -330,24 +341,22 @@ impl<'de> de::Visitor<'de> for CheckVisitor {
             } else if Some(key.as_str()) == self.extra {
                 extra = Some(map.next_value()?);
             } else if kind.is_some() {
-                return Err(de::Error::custom(format!(
-                    "`{key}` is too much, expected one kind of check"
-                )));
+                return Err(de::Error::custom(tr!("lab-check-extra-key", key = key)));
             } else {
                 kind = Some(Kind::read(&key, &mut map)?);
             }
         }
         let kind = kind.ok_or_else(|| {
-            de::Error::custom(format!("no check here, expected {}", Kind::NAMES.join(", ")))
+            de::Error::custom(tr!("lab-check-missing", names = Kind::NAMES.join(", ")))
         })?;
         Ok((Check { kind, named }, extra))
     }
 }
 
-/// Makes [`Kind`] from the table of check kinds.
+/// Generates [`Kind`] from the table of check kinds.
 macro_rules! kinds {
     ($($name:literal $variant:ident($type:ty)),* $(,)?) => {
-        /// The kinds of checks there are.
+        /// The kinds of checks.
         #[derive(Debug, Clone, PartialEq)]
         pub enum Kind {
             $(#[doc = concat!("`", $name, "`")] $variant($type),)*
@@ -357,7 +366,7 @@ macro_rules! kinds {
             /// Their names in YAML.
             pub const NAMES: &'static [&'static str] = &[$($name),*];
 
-            /// This one's name in YAML.
+            /// Returns its name in YAML.
             pub fn name(&self) -> &'static str {
                 match self { $(Self::$variant(_) => $name,)* }
             }
@@ -384,12 +393,15 @@ macro_rules! kinds {
 
 kinds! {
     "one_leader" OneLeader(leader::OneLeader),
+    "no_leader" NoLeader(leader::NoLeader),
     "leaders" Leaders(leader::Leaders),
     "node" Node(node::Node),
     "link" Link(link::Link),
     "clock" Clock(clock::Clock),
     "committed" Committed(entry::Committed),
     "not_committed" NotCommitted(entry::NotCommitted),
+    "applied" Applied(entry::Applied),
+    "on_disk" OnDisk(logs::OnDisk),
     "logs_equal" LogsEqual(logs::LogsEqual),
     "seen" Seen(event::Seen),
     "client" Client(client::Client),
@@ -399,6 +411,10 @@ kinds! {
     "process" Process(process::Process),
     "union" Union(union::Union),
     "served" Served(union::Served),
+    "mount" Mount(mount::Mount),
+    "pool" Pool(volume::Pool),
+    "volume" Volume(volume::Volume),
+    "container" Container(container::Container),
     "all" All(logic::All),
     "any" Any(logic::Any),
     "not" Not(logic::Not),

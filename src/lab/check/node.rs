@@ -1,4 +1,4 @@
-//! One node: whether it lives, its role, its term.
+//! Checks the liveness, role and term of one node.
 
 use serde::Deserialize;
 
@@ -6,7 +6,7 @@ use super::{CheckResult, Context, Evaluate, word};
 use crate::lab::selector::role_of;
 use crate::world::world_state::State;
 
-/// `node: {who: was:leader, is: follower, term_above: was:leader}`: every part that is given holds.
+/// `node: {who: was:leader, is: follower, term_above: was:leader}`: all the given conditions hold.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Node {
@@ -14,20 +14,23 @@ pub struct Node {
     pub who: String,
     #[serde(default)]
     pub is: Option<Is>,
-    /// Its term is above that of this node; `was:NODE` is the term when the step began.
+    /// Its exact term.
+    #[serde(default)]
+    pub term: Option<u64>,
+    /// Its term is higher than that of this node. `was:NODE` means the term when the step began.
     #[serde(default)]
     pub term_above: Option<String>,
 }
 
-/// What a node can be.
+/// The state of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Is {
-    /// It follows.
+    /// It is a follower.
     Follower,
-    /// It asks for votes.
+    /// It is a candidate.
     Candidate,
-    /// It leads.
+    /// It is a leader.
     Leader,
     /// Its process exists.
     Up,
@@ -48,7 +51,8 @@ impl Evaluate for Node {
                 .with("who", context.name(&self.who))
                 .with("wanted", hoped);
         };
-        let passed = self.is.is_none_or(|is| self.is_so(is, node, context, &name))
+        let passed = self.is.is_none_or(|is| self.is_in_state(is, node, context, &name))
+            && self.term.is_none_or(|term| node.term == term)
             && self
                 .term_above
                 .as_ref()
@@ -61,7 +65,7 @@ impl Evaluate for Node {
 }
 
 impl Node {
-    fn is_so(
+    fn is_in_state(
         &self,
         is: Is,
         node: &crate::world::raft::Node,
@@ -75,14 +79,18 @@ impl Node {
         }
     }
 
-    /// What is wanted, in the words of the protocol.
+    /// Describes the expected state.
     fn hoped(&self, context: &Context) -> String {
         let is = self.is.map(word);
         let above = self
             .term_above
             .as_ref()
             .and_then(|other| Some(format!("term > {}", term_of(context, other)?)));
-        [is, above].into_iter().flatten().collect::<Vec<_>>().join(", ")
+        [is, self.term.map(|term| format!("term = {term}")), above]
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 }
 
@@ -90,8 +98,8 @@ fn paused(context: &Context, name: &str) -> bool {
     context.world.processes.get(name).is_some_and(|process| process.state == State::Paused)
 }
 
-/// The term of the node that `word` selects; of `was:…` the term that it had when the step began.
-fn term_of(context: &Context, word: &str) -> Option<u64> {
+/// Returns the term of the selected node. For `was:…`, returns its term when the step began.
+pub(super) fn term_of(context: &Context, word: &str) -> Option<u64> {
     let world = if word.starts_with("was:") { &context.start } else { &context.world };
     Some(world.raft.nodes.get(&context.word(word)?)?.term)
 }

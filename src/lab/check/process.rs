@@ -1,12 +1,12 @@
-//! A process of the world: whether it lives.
+//! Checks the state of a process in the world.
 
 use serde::Deserialize;
 
 use super::{CheckResult, Context, Evaluate, word};
 use crate::world::world_state::State;
 
-/// `process: {who: 'server2:/data/brick1/gv0', is: down}`: the process of this name (as `lab status --json` has it) is up,
-/// down or paused. A process that never ran is neither up nor down.
+/// `process: {who: 'server2:/data/brick1/gv0', is: down}`: the process is up, down or paused. Names
+/// are those of `lab status --json`. A process that never ran is neither up nor down.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Process {
@@ -15,13 +15,13 @@ pub struct Process {
     pub is: Is,
 }
 
-/// What a process can be.
+/// The state of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Is {
-    /// It exists and runs.
+    /// It is running.
     Up,
-    /// It ran and ended.
+    /// It has exited.
     Down,
     /// It is stopped by SIGSTOP.
     Paused,

@@ -1,16 +1,16 @@
-//! Questions: what a student says beforehand, and what then happened.
+//! Prediction questions.
 //!
-//! A prediction is judged by what happened after it was asked, or not yet. It comes out once `after` holds, or, if the lab
-//! does not say, once the step's own work is done; until then there is no verdict, whatever was chosen. How it came out
-//! is read from the student's own run by `answer`; where no run can show it, `is` holds by the rules of the protocol. A
-//! truth that came out stays, with its evidence, whatever the world does later.
+//! A question is resolved when its `after` condition holds or, by default, when the step's work is
+//! done. Until then, no answer is right or wrong. The right answer is read from the student's own
+//! run with `answer`. If no run can show it, `is` gives it. A resolved question keeps its answer
+//! and evidence when the world changes later.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::fact::Fact;
 use super::{Check, CheckResult, Context, Evaluate, Needs};
-use crate::lab::right_answer::Fact;
 use crate::lab::text::{Lang, Message, Text};
 
 /// A question of a step.
@@ -22,35 +22,39 @@ pub struct Question {
     /// The question, in Markdown.
     #[serde(skip)]
     pub ask: Text,
-    /// What may be chosen.
+    /// The options.
     pub options: Options,
-    /// Why the right answer is right, in Markdown; shown when it has come out.
+    /// The explanation of the right answer, in Markdown. Shown once the question is resolved.
     #[serde(skip)]
     pub because: Text,
-    /// What speaks against a wrong answer and names no right one, in Markdown.
+    /// The response to a wrong answer, in Markdown. It must not reveal the right one.
     #[serde(skip)]
     pub against: Text,
-    /// The right choice as the lab's author knows it: a machine that does the lab gives it. Empty if only the run tells.
+    /// The expected answer, which `terrarium lab test` gives. Empty if it depends on the run.
     #[serde(default)]
     pub is: String,
     /// What must have happened before the answer can be known.
     pub after: Option<Check>,
-    /// How the student's own run tells the answer; without it `is` holds.
+    /// How to read the answer from the student's run. By default, `is` is the answer.
     #[serde(default, with = "serde_yaml::with::singleton_map")]
     pub answer: Option<Fact>,
+    /// The numbers, from 1, of the step's hints that are only about this question. They are skipped
+    /// once the student has answered it.
+    #[serde(default)]
+    pub hints: Vec<usize>,
 }
 
-/// What may be chosen.
+/// The options of a question.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(from = "Written")]
 pub enum Options {
     /// One of the Raft nodes.
     Nodes,
-    /// One of these: (choice, its text; an empty text shows the choice itself).
+    /// The id and the text of each option. An option without a text is shown as its id.
     These(Vec<(String, Text)>),
 }
 
-/// The same as it is written.
+/// The YAML form of [`Options`].
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "`nodes` or a list of choices")]
 enum Written {
@@ -75,33 +79,33 @@ impl From<Written> for Options {
     }
 }
 
-/// How a question came out.
+/// The resolution of a question.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Truth {
     /// The right choice.
     pub choice: String,
-    /// What was seen that shows it.
+    /// The observation that supports it.
     pub evidence: Message,
-    /// Whether it could be seen from the step's beginning on, so that nobody had to predict it.
+    /// Whether the answer was visible from the start of the step, so that it was not a prediction.
     pub plain: bool,
 }
 
-/// Question → how it came out.
+/// The resolutions, by question id.
 pub type Truths = BTreeMap<String, Truth>;
 
-/// How far a step is when questions are looked at.
+/// The stage of the step at which questions are evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum When {
-    /// Nothing was done yet: what can be seen now needs no prediction.
+    /// Nothing has been done yet. An answer that is already visible is not a prediction.
     Begun,
-    /// The student acts.
+    /// The student is working.
     Acting,
     /// Every check but those of questions holds.
     Done,
 }
 
 impl Question {
-    /// How it came out, if it has.
+    /// Returns the resolution, or `None` if the answer cannot be known yet.
     pub fn truth(&self, context: &Context, when: When) -> Option<Truth> {
         let seen = self.after.as_ref().map(|after| after.evaluate(context));
         let is_time = seen.as_ref().map_or_else(|| self.asks_the_present(), |result| result.passed);
@@ -112,29 +116,30 @@ impl Question {
             Some(fact) => fact.find(context)?,
             None => self.right(context),
         };
-        let told = self
+        let observed = self
             .answer
             .as_ref()
             .and_then(|fact| fact.evidence(context))
             .or(seen.and_then(CheckResult::shown));
-        // What else was done in the run may give what nobody can choose.
-        let is_odd = matches!(&self.options, Options::These(these) if these.iter().all(|(one, _)| context.fill(one) != choice));
-        let choice = if is_odd && !self.is.is_empty() { self.right(context) } else { choice };
-        let evidence = told.unwrap_or_else(|| Message::new("predicted.seen"));
+        // An unusual run can produce an answer that is not among the options.
+        let is_unexpected = matches!(&self.options, Options::These(these) if these.iter().all(|(one, _)| context.fill(one) != choice));
+        let choice =
+            if is_unexpected && !self.is.is_empty() { self.right(context) } else { choice };
+        let evidence = observed.unwrap_or_else(|| Message::new("predicted.seen"));
         Some(Truth { choice, evidence, plain: when == When::Begun || self.asks_the_present() })
     }
 
-    /// Whether it asks how things are while one answers, and not what comes of them.
+    /// Returns true if the question is about the current state rather than a future one.
     fn asks_the_present(&self) -> bool {
         self.after.is_none() && matches!(self.answer, Some(Fact::Node(_)))
     }
 
-    /// The right choice as the author knows it, for this student and this world.
+    /// Returns the expected answer for this student and this world.
     pub fn right(&self, context: &Context) -> String {
         if self.options == Options::Nodes { context.name(&self.is) } else { context.fill(&self.is) }
     }
 
-    /// The choices with their texts, in the language.
+    /// Returns the id and the translated text of each option.
     pub fn choices(&self, nodes: &[String], lang: Lang) -> Vec<(String, String)> {
         let shown = |(choice, text): &(String, Text)| {
             let text = text.get(lang);
@@ -147,18 +152,20 @@ impl Question {
     }
 }
 
-/// Adds what has come out by now to `truths`. Whether there is something new. What could be seen from the beginning on (who leads
-/// now?) is as it is now, until somebody has said so; and so is what came out otherwise than it does by the lab's own commands.
+/// Adds newly resolved questions to `truths`, and returns true if anything changed. Two kinds of
+/// resolution are updated until the student has answered correctly: those about the current state
+/// (who leads now?), and those that differ from the expected answer.
 pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
-    let mut news = false;
+    let mut changed = false;
     for question in context.questions.iter() {
         let old = truths.get(&question.id);
-        let is_odd = |old: &Truth| !question.is.is_empty() && question.right(context) != old.choice;
-        let is_said = |old: &Truth| context.answers.get(&question.id) == Some(&old.choice);
-        if old.is_some_and(|old| !(old.plain || is_odd(old)) || is_said(old)) {
+        let is_unexpected =
+            |old: &Truth| !question.is.is_empty() && question.right(context) != old.choice;
+        let is_answered = |old: &Truth| context.answers.get(&question.id) == Some(&old.choice);
+        if old.is_some_and(|old| !(old.plain || is_unexpected(old)) || is_answered(old)) {
             continue;
         }
-        // Who answers before its time still predicts, though the work is done.
+        // An unanswered question keeps waiting for `after`, so that it remains a prediction.
         let waits = question.after.is_some() && !context.answers.contains_key(&question.id);
         let when = if waits && when == When::Done { When::Acting } else { when };
         let truth = question
@@ -167,14 +174,14 @@ pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
         if let Some(truth) = truth {
             let plain = truth.plain || old.is_some_and(|old| old.plain);
             truths.insert(question.id.clone(), Truth { plain, ..truth });
-            news = true;
+            changed = true;
         }
     }
-    news
+    changed
 }
 
-/// The student's answer equals what came out in the student's own run. Every question has this check, whether or not the lab
-/// writes it. Where nobody is asked there is nothing to answer.
+/// Checks that the student's answer equals the resolution. Every question gets this check
+/// automatically. It passes when no questions are asked because the solution is being shown.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(transparent)]
 pub struct Predicted(pub String);

@@ -1,17 +1,17 @@
-//! The escape hatch: a shell line.
+//! Checks the result of a shell line.
 
 use serde::Deserialize;
 
 use super::{CheckResult, Context, Evaluate};
 
-/// `shell: {run: test -e /tmp/x, status: 0, contains: text}`: the line ends with this status (0 if not said) and its
-/// output contains this text. For what no other check can say; give it a text of the step with `as`.
+/// `shell: {run: test -e /tmp/x, status: 0, contains: text}`: the line exits with this status and
+/// its output contains this text. Use it when no other check fits, and describe it with `as`.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Shell {
     /// The line, for `sh -c`.
     pub run: String,
-    /// The exit status that is hoped for.
+    /// The expected exit status. The default is 0.
     #[serde(default)]
     pub status: i32,
     /// What its output must contain.

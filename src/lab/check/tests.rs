@@ -1,4 +1,4 @@
-//! Every kind of check is seen to fail and to pass, each for its own reason.
+//! Tests that each kind of check passes and fails for the right reasons.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::lab::right_answer::Fact;
 use crate::lab::stage::Stage;
 use crate::lab::text::Lang;
 
-/// A scripted world and a way to look at it.
+/// A scripted world and the state of a step in it.
 struct Scene {
     fake: Arc<Fake>,
     start: Arc<crate::world::World>,
@@ -50,7 +50,7 @@ impl Scene {
         scene
     }
 
-    /// The step begins now.
+    /// Starts the step.
     fn begin(&mut self) {
         self.start = self.fake.world();
     }
@@ -84,7 +84,8 @@ impl Scene {
         }
     }
 
-    /// Looks with a check; gives whether it passed and the key of what it saw. Every text it needs must be there.
+    /// Evaluates a check, and returns whether it passed and the key of its observation. Also
+    /// verifies that its messages exist in both languages.
     fn evaluate(&self, yaml: &str) -> (bool, String) {
         let check: Check = serde_yaml::from_str(yaml).unwrap_or_else(|e| panic!("{yaml}: {e}"));
         let result = check.evaluate(&self.context());
@@ -108,7 +109,7 @@ impl Scene {
     }
 }
 
-/// One leader is one that a majority is with; none, two and a lonely one are told apart.
+/// `one_leader` distinguishes no leader, two leaders, and a leader without a majority.
 #[test]
 fn one_leader() {
     let scene = Scene::new();
@@ -131,7 +132,7 @@ fn one_leader() {
     scene.passes("node: {who: was:leader, is: down}");
 }
 
-/// A node's role, life and term; the term may be compared with what it was when the step began.
+/// A node's term can be compared with its term at the start of the step.
 #[test]
 fn node() {
     let scene = Scene::new();
@@ -156,7 +157,7 @@ fn entries() {
     let scene = Scene::new();
     scene.passes("committed: {entry: 'SET {key} 5'}");
     scene.fails("committed: {entry: SET y 1}", "committed.nowhere");
-    // It was committed before the step began, so it is not the one that is meant.
+    // An entry that was committed before the step is ignored.
     scene.fails("not_committed: {entry: SET x 5}", "not_committed.nowhere");
     scene.fails("not_committed: {entry: SET y 1}", "not_committed.nowhere");
     for node in ["n1", "n2"] {
@@ -174,7 +175,6 @@ fn entries() {
     scene.fails("not_committed: {entry: SET y 1}", "not_committed.committed");
 }
 
-/// The logs on disk are asked for, and compared entry by entry.
 #[test]
 fn logs() {
     let scene = Scene::new();
@@ -189,7 +189,7 @@ fn logs() {
     scene.passes("logs_equal: {}");
     scene.fake.answers("log n3", log(&[(1, 3, "SET x 5")]));
     scene.fails("logs_equal: {}", "logs_equal.differ");
-    // A snapshot took the first entry of n3; what all still have is the same.
+    // A snapshot has replaced the first entry of n3. The remaining entries are equal.
     for node in ["n1", "n2", "n4", "n5"] {
         scene.fake.answers(&format!("log {node}"), log(&[(1, 2, "SET x 5"), (2, 2, "SET y 1")]));
     }
@@ -199,7 +199,7 @@ fn logs() {
     scene.fails("logs_equal: {}", "logs_equal.unreadable");
 }
 
-/// Only what happened in this step is seen, in order.
+/// Only the events of the current step count, in order.
 #[test]
 fn seen() {
     let mut scene = Scene::new();
@@ -219,7 +219,6 @@ fn seen() {
     scene.fails(won, "seen.none");
 }
 
-/// A client's answer is what the client port says.
 #[test]
 fn client() {
     let scene = Scene::new();
@@ -232,7 +231,6 @@ fn client() {
     scene.fails("client: {node: n2, words: GET x, is: '5'}", "client.failed");
 }
 
-/// Links and the clock are what their last rule says.
 #[test]
 fn links_and_clock() {
     let scene = Scene::new();
@@ -254,7 +252,7 @@ fn links_and_clock() {
     scene.fails("clock: running", "clock.frozen");
 }
 
-/// A prediction is judged by the student's own run, and not before it came out there.
+/// A prediction is judged by the student's run, and only once it is resolved.
 #[test]
 fn predicted() {
     let mut scene = Scene::new();
@@ -267,6 +265,7 @@ fn predicted() {
         is: "leader".into(),
         after: serde_yaml::from_str("{seen: [{raft: {state: {role: leader}}}]}").unwrap(),
         answer: None,
+        hints: Vec::new(),
     }];
     let come_out =
         |scene: &mut Scene| question::come_out(&scene.context(), When::Acting, &mut scene.truths);
@@ -279,7 +278,7 @@ fn predicted() {
     scene.fails("predicted: q", "predicted.wrong");
     scene.answers = vec![("q".into(), "leader".into())];
     scene.passes("predicted: q");
-    // Who leads now has another answer once another leads.
+    // The answer to "who leads now?" changes with the leader.
     scene.questions[0].after = None;
     (scene.questions[0].options, scene.questions[0].answer) =
         (Options::Nodes, Some(fact("{node: leader}")));
@@ -292,7 +291,7 @@ fn predicted() {
     scene.passes("predicted: q");
 }
 
-/// A question comes out when what it waits for has happened, and at the latest once the step's work is done.
+/// A question is resolved by its `after` condition, or at the latest when the step's work is done.
 #[test]
 fn a_question_waits_for_its_time() {
     let scene = Scene::new();
@@ -305,6 +304,7 @@ fn a_question_waits_for_its_time() {
         is: "3".into(),
         after: serde_yaml::from_str(after).unwrap(),
         answer: None,
+        hints: Vec::new(),
     };
     let choice = |after: &str, when: When| {
         question(after).truth(&scene.context(), when).map(|truth| truth.choice)
@@ -318,7 +318,7 @@ fn a_question_waits_for_its_time() {
         (None, Some("3".into()))
     );
     assert_eq!(choice("{one_leader: {}}", When::Acting), Some("3".into()));
-    // What waits has not been seen by who answers only now.
+    // An unanswered question keeps waiting for its `after` condition.
     for (answer, known) in [(None, false), (Some("3"), true)] {
         let mut truths = Truths::new();
         let questions = Arc::new(vec![question("{leaders: {are: 0}}")]);
@@ -331,12 +331,12 @@ fn a_question_waits_for_its_time() {
         );
         assert_eq!(truths.contains_key("q"), known, "{answer:?}");
     }
-    // What nobody can choose is no answer.
+    // A result that is not among the options is replaced by the expected answer.
     scene.fake.shells("echo 4", "4\n", 0);
     let options = Options::These(vec![("3".into(), Default::default())]);
     let odd = Question { options, answer: Some(fact("{shell: echo 4}")), ..question("null") };
     assert_eq!(odd.truth(&scene.context(), When::Done).map(|truth| truth.choice), Some("3".into()));
-    // What was done otherwise at first, and then as it should be, has come out as it should be.
+    // An unexpected resolution is replaced when the student redoes the work.
     let options = Options::These(["3", "4"].map(|one| (one.into(), Default::default())).into());
     let questions = Arc::new(vec![Question { options, ..odd }]);
     let (mut truths, context) = (Truths::new(), Context { questions, ..scene.context() });
@@ -347,12 +347,11 @@ fn a_question_waits_for_its_time() {
     }
 }
 
-/// An answer as a lab writes it.
+/// Parses the YAML form of a fact.
 fn fact(yaml: &str) -> Fact {
     singleton_map::deserialize(serde_yaml::Deserializer::from_str(yaml)).unwrap()
 }
 
-/// What really happened, by each kind of fact.
 #[test]
 fn facts() {
     let scene = Scene::new();
@@ -363,7 +362,7 @@ fn facts() {
     is("{yes: {leaders: {are: 0}}}", "no");
 }
 
-/// Checks of checks, and the step's own words for what is hoped for.
+/// Also tests that `as` replaces a check's messages.
 #[test]
 fn logic() {
     let scene = Scene::new();
@@ -393,7 +392,7 @@ fn union() {
     scene.passes("union: {at: /m}");
     scene.passes("union: {at: /m, branches: [/a=rw, /b], has: [/b=ro+wh], lacks: [/c, /a=ro], options: [create=mfs]}");
     scene.passes("union: {at: /m, options: ['create=mfs:30']}");
-    // What is found as wanted is told with all its branches.
+    // A passing check lists all the branches.
     let check: Check = serde_yaml::from_str("union: {at: /m, has: [/b=ro+wh]}").unwrap();
     assert_eq!(check.evaluate(&scene.context()).hoped.args["wanted"], "/a=rw : /b=ro+wh");
     scene.fails("union: {at: /m, branches: [/a]}", "union.saw");
@@ -403,7 +402,7 @@ fn union() {
     scene.fails("union: {at: /m, options: [create=rr]}", "union.saw");
 }
 
-/// Which branch serves a name, as a check and as the answer of a question.
+/// `served` works both as a check and as the answer to a question.
 #[test]
 fn served() {
     let scene = Scene::new();
@@ -421,4 +420,154 @@ fn served() {
     assert_eq!(find("{served: {at: /m, path: /f}}"), None);
     scene.fake.shells("cat /f", " tea\n", 0);
     assert_eq!((find("{shell: cat /f}").as_deref(), find("{shell: cat /g}")), (Some("tea"), None));
+}
+
+#[test]
+fn no_leader_requires_a_cluster_without_a_live_leader() {
+    let scene = Scene::new();
+    scene.fails("no_leader: {}", "no_leader.some");
+    scene.ends("n1");
+    scene.passes("no_leader: {}");
+    let check: Check = serde_yaml::from_str("no_leader: {}").unwrap();
+    assert!(!check.evaluate(&Context::begin(Arc::new(Fake::new()))).passed);
+}
+
+#[test]
+fn applied_and_live_consider_the_right_nodes() {
+    let scene = Scene::new();
+    scene.passes("applied: {entry: SET x 5}");
+    scene.passes("node: {who: n2, term: 2}");
+    scene.fails("node: {who: n2, term: 3}", "node.saw");
+    let entry = r#"{"raft":{"appended":{"entries":[{"index":2,"term":2,"text":"SET y 1"}]}}}"#;
+    ["n1", "n2"].iter().for_each(|node| scene.fake.tell(node, entry));
+    scene.ends("n2");
+    scene.passes("not_committed: {entry: SET y 1, held_by: 2}");
+    scene.fails("not_committed: {entry: SET y 1, held_by: 2, live: true}", "not_committed.saw");
+    scene.fake.tell("n1", r#"{"raft":{"applied":{"index":2}}}"#);
+    scene.passes("applied: {entry: SET y 1, on: [leader]}");
+    scene.fails("applied: {entry: SET y 1}", "applied.saw");
+    scene.fails("applied: {entry: SET y 1, on: [leader, candidate]}", "applied.saw");
+}
+
+#[test]
+fn on_disk_and_logs_equal_read_the_named_logs() {
+    let scene = Scene::new();
+    let log = |text: &str| Ok(json!({"entries": [{"index": 2, "term": 2, "text": text}]}));
+    for (node, text) in [("n1", "SET y 1"), ("n2", "SET y 1"), ("n3", "SET z 1")] {
+        scene.fake.answers(&format!("log {node}"), log(text));
+    }
+    scene.passes("on_disk: {node: leader, entry: SET y 1}");
+    scene.passes("on_disk: {node: n3, entry: SET y 1, absent: true}");
+    scene.fails("on_disk: {node: n3, entry: SET y 1}", "on_disk.absent");
+    scene.fails("on_disk: {node: n1, entry: SET y 1, absent: true}", "on_disk.there");
+    scene.fails("on_disk: {node: n4, entry: SET y 1, absent: true}", "on_disk.unreadable");
+    scene.passes("logs_equal: {of: [leader, n2]}");
+    scene.fails("logs_equal: {of: [n1, n3]}", "logs_equal.differ");
+}
+
+#[test]
+fn a_link_can_be_lossy_or_slow() {
+    let scene = Scene::new();
+    for (rule, is, is_not) in [("loss", "lossy", "slow"), ("delay_ms", "slow", "lossy")] {
+        let event = json!({"link": {"rule": {"from": "n1", "to": "n2", "rule": {rule: 30}}}});
+        scene.fake.tell("keeper", &event.to_string());
+        scene.passes(&format!("link: {{from: n1, to: n2, is: {is}}}"));
+        scene.fails(&format!("link: {{from: n1, to: n2, is: {is_not}}}"), "link.saw");
+    }
+}
+
+/// `lab client candidate …` would not work in the student's shell.
+#[test]
+fn a_client_check_without_a_node_suggests_no_command() {
+    let scene = Scene::new();
+    let yaml = "client: {node: candidate, words: SET x 1, fails: true}";
+    scene.fails(yaml, "client.nobody");
+    let result = serde_yaml::from_str::<Check>(yaml).unwrap().evaluate(&scene.context());
+    assert_eq!(crate::lab::text::plain_words(&result.look), "");
+    assert_eq!(scene.fake.commands(), Vec::<String>::new());
+}
+
+#[test]
+fn facts_of_the_first_lab_format() {
+    let scene = Scene::new();
+    let find = |yaml: &str| fact(yaml).find(&scene.context());
+    let entry = r#"{"raft":{"appended":{"entries":[{"index":2,"term":2,"text":"SET y 1"}]}}}"#;
+    ["n1", "n2", "n3", "n4"].iter().for_each(|node| scene.fake.tell(node, entry));
+    for peer in ["n2", "n3"] {
+        let progress = json!({"raft": {"progress": {"peer": peer, "next": 3, "matched": 2}}});
+        scene.fake.tell("n1", &progress.to_string());
+    }
+    assert_eq!(find("{copies_at_commit: SET y 1}"), None);
+    scene.fake.tell("n1", r#"{"raft":{"committed":{"index":2}}}"#);
+    scene.state("n5", "candidate", 3, None);
+    scene.state("n5", "follower", 4, None);
+    scene.fake.answers("client n1 GET x", Ok(json!("5")));
+    let seen = "seen: [{who: $c, raft: {state: {term: 3}}}]";
+    for (yaml, answer) in [
+        ("{term: leader}", "2"),
+        ("{copies: SET y 1}", "4"),
+        ("{copies_at_commit: SET y 1}", "3"),
+        ("{client: {node: leader, words: GET x}}", "5"),
+        ("{is: '{key}'}", "x"),
+        (&format!("{{bound: {{name: c, {seen}}}}}"), "n5"),
+        (&format!("{{role: {{of: c, {seen}}}}}"), "candidate"),
+    ] {
+        assert_eq!(find(yaml).as_deref(), Some(answer), "{yaml}");
+    }
+}
+
+#[test]
+fn mount_judges_the_topmost_mount() {
+    let scene = Scene::new();
+    let (grep, volume) = ("grep -F ' /m ' /proc/mounts", "server1:/gv0 /m fuse.glusterfs rw 0 0\n");
+    scene.fake.shells(grep, "", 1);
+    scene.fails("mount: {at: /m}", "mount.none");
+    scene.fake.shells(grep, volume, 0);
+    scene.passes("mount: {at: /m, type: fuse.glusterfs, volume: gv0}");
+    scene.fails("mount: {at: /m, volume: gv1}", "mount.saw");
+    scene.fails("mount: {at: /m, in: web}", "mount.none");
+    scene.fake.shells(grep, &format!("{volume}/dev/sda /m ext4 rw 0 0\n"), 0);
+    scene.fails("mount: {at: /m, volume: gv0}", "mount.saw");
+}
+
+#[test]
+fn container_reads_the_state_and_the_effective_configuration() {
+    let scene = Scene::new();
+    scene.fails("container: {name: web}", "container.absent");
+    let started = r#"{"process":{"started":{"role":"container","machine":"","pid":7}}}"#;
+    scene.fake.tell("container:web", started);
+    scene.passes("container: {name: web, is: running}");
+    scene.fails("container: {name: web, is: stopped}", "container.running");
+    let check = |config: &str| format!("container: {{name: web, config: {{{config}}}}}");
+    scene.fails(&check("lxc.uts.name: web"), "container.no_config");
+    let config = "lxc.utsname = old\nlxc.uts.name=web\n# lxc.uts.name = x\n\
+        lxc.rootfs.path = dir:/r/\nlxc.mount.entry = /a  a none bind\nlxc.mount.entry = /b b\n";
+    scene.fake.shells("cat /var/lib/lxc/web/config", config, 0);
+    scene.passes(&check("lxc.uts.name: web, lxc.rootfs.path: /r, lxc.mount.entry: '*/a a *'"));
+    scene.fails(&check("lxc.uts.name: old"), "container.config");
+}
+
+#[test]
+fn pool_and_volume_use_what_glusterd_reports() {
+    let scene = Scene::new();
+    let report = |event| scene.fake.tell("server1/glusterd", &json!({"volume": event}).to_string());
+    scene.fails("pool: {has: [server2]}", "pool.none");
+    report(json!({"pool": {"peers": [["server2", true], ["server3", false]]}}));
+    scene.passes("pool: {has: [server2]}");
+    scene.fails("pool: {has: [server2, server3]}", "pool.saw");
+    scene.fails("volume: {}", "volume.none");
+    let id = "00000000-0000-0000-0000-000000000000";
+    let brick = |path: &str| json!({"host": "server1", "path": path, "peer": id});
+    let bricks = [brick("/a"), brick("/b")];
+    report(json!({"volume": {
+        "name": "gv0", "id": id, "status": "started", "replica": 2, "bricks": bricks, "version": 1,
+    }}));
+    scene.passes("volume: {name: gv0, is: started, replica: 2, bricks: 2, servers: 1, online: 0}");
+    scene.passes("volume: {pending: false}");
+    scene.fails("volume: {name: gv1}", "volume.none");
+    for wrong in ["is: stopped", "replica: 3", "bricks: 3", "servers: 2", "online: 1"] {
+        scene.fails(&format!("volume: {{{wrong}}}"), "volume.saw");
+    }
+    scene.fails("volume: {pending: true}", "volume.heal");
+    scene.fails("volume: {split_brain: /f}", "volume.heal");
 }

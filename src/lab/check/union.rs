@@ -1,4 +1,4 @@
-//! A union mount: its live branches, and which of them serves a name. The mount itself is asked, not its history.
+//! Checks the branches of a union mount, by querying the mount itself rather than its events.
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -6,8 +6,8 @@ use serde_json::Value;
 use super::{CheckResult, Context, Evaluate};
 use crate::world::Command;
 
-/// `union: {at: /mnt, branches: [/a=rw, /b=ro], options: [create=rr]}`: a union is mounted there and every part that is
-/// given holds. A branch without `=PERMISSION` may have any.
+/// `union: {at: /mnt, branches: [/a=rw, /b=ro], options: [create=rr]}`: a union is mounted there
+/// and all the given conditions hold. A branch without `=PERMISSION` may have any permission.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Union {
@@ -19,7 +19,7 @@ pub struct Union {
     /// These are among its branches.
     #[serde(default)]
     pub has: Vec<String>,
-    /// These are not.
+    /// These are not among its branches.
     #[serde(default)]
     pub lacks: Vec<String>,
     /// These are among its options.
@@ -39,7 +39,7 @@ impl Evaluate for Union {
                 let (live, options) =
                     (live(&listing), listing["options"].as_str().unwrap_or_default().to_owned());
                 let passed = self.fits(context, &live) && self.has_options(context, &options);
-                // What is as wanted is told whole.
+                // A passing check lists all the branches.
                 let wanted = self.wanted(context, passed.then_some(&live));
                 let result =
                     CheckResult::new("union", passed, "saw").with("live", live.join(" : "));
@@ -61,7 +61,7 @@ impl Union {
     }
 
     fn has_options(&self, context: &Context, live: &str) -> bool {
-        // What stands behind a colon (`mfs:30`) matters only if it is asked for.
+        // A suffix such as the `:30` of `mfs:30` is compared only if the check gives it.
         let is = |option: &str, wanted: &str| {
             option == wanted || option.split(':').next() == Some(wanted)
         };
@@ -70,7 +70,7 @@ impl Union {
             .all(|wanted| live.split(',').any(|option| is(option, &context.fill(wanted))))
     }
 
-    /// What is wanted, as it would be written after `-o`; with all branches if they are there.
+    /// Describes the expected mount options. Lists the `live` branches if they are given.
     fn wanted(&self, context: &Context, live: Option<&Vec<String>>) -> String {
         let join = |list: &[String]| {
             list.iter().map(|word| context.fill(word)).collect::<Vec<_>>().join(" : ")
@@ -83,12 +83,12 @@ impl Union {
     }
 }
 
-/// Whether a live branch (`/a=rw`) is the one wanted (`/a=rw`, or `/a` for any permission).
+/// Returns true if a live branch (`/a=rw`) matches `/a=rw` or `/a`.
 fn is(live: &str, wanted: &str) -> bool {
     live == wanted || live.rsplit_once('=').is_some_and(|(path, _)| path == wanted)
 }
 
-/// The branches as `PATH=PERMISSION`, topmost first.
+/// Returns the branches as `PATH=PERMISSION`, topmost first.
 fn live(listing: &Value) -> Vec<String> {
     let branches = listing["branches"].as_array().into_iter().flatten();
     branches.filter_map(|branch| branch.as_str().map(str::to_owned)).collect()
@@ -128,12 +128,8 @@ impl Evaluate for Served {
     }
 }
 
-/// The branch that serves `path` in the union at `at`; `None` if the name does not exist there.
-pub(in crate::lab) fn server(
-    context: &Context,
-    at: &str,
-    path: &str,
-) -> Result<Option<String>, String> {
+/// Returns the branch that provides `path` in the union at `at`, or `None` if it does not exist.
+pub(super) fn server(context: &Context, at: &str, path: &str) -> Result<Option<String>, String> {
     Ok(ask(context, at, &["server", path])?.as_str().map(str::to_owned))
 }
 

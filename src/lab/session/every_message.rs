@@ -1,4 +1,4 @@
-//! Every message of every lab, in each language, as a person reads it.
+//! Renders every message of every built-in lab in each language.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::lab::text::Message;
 use crate::lab::{Course, Lab, Lang, Stage, selector, vars};
 use crate::world::Command;
 
-/// Six nodes; n1 leads in term 3, and n2, which does not know it, in term 2.
+/// Returns six nodes. n1 leads in term 3, and n2 is a stale leader of term 2.
 fn world() -> Arc<Fake> {
     let fake = Arc::new(Fake::new());
     for node in ["n1", "n2", "n3", "n4", "n5", "n6"] {
@@ -30,7 +30,7 @@ fn world() -> Arc<Fake> {
     fake
 }
 
-/// A step of a lab that has just begun, with every hint open, every question answered, and everything looked at.
+/// Returns a step with every hint open, every question answered and every check evaluated.
 fn view(lab: &Arc<Lab>, at: usize) -> View {
     let (fake, step) = (world(), &lab.steps[at]);
     let start = fake.world();
@@ -63,7 +63,7 @@ fn view(lab: &Arc<Lab>, at: usize) -> View {
     }
 }
 
-/// All that the screen may show of a step.
+/// Returns all the text that the screen can show for a step.
 fn spoken(view: &View, lang: Lang) -> Vec<String> {
     let mut all = vec![view.title(lang), view.goal(lang), view.debrief(lang).unwrap_or_default()];
     all.extend(view.hints(lang));
@@ -93,10 +93,10 @@ fn spoken(view: &View, lang: Lang) -> Vec<String> {
     all
 }
 
-/// No inner name, no empty hole, no key that loses everything, and no pane that may be called otherwise reaches a person;
-/// and each `lab` command in a text is one, and is typed as a shell takes it.
+/// No text contains a selector, an unfilled placeholder or the name of a pane, and each `lab`
+/// command in a text is valid in a shell.
 #[test]
-fn no_inner_name_reaches_a_person() {
+fn no_internal_name_reaches_the_student() {
     let inner = Regex::new(
         r"\{[a-z0-9:]+\}|(was|leader|follower|candidate|down|node):[a-z0-9]|`x`| pane|窗格|“",
     )
@@ -110,13 +110,10 @@ fn no_inner_name_reaches_a_person() {
             for known in &view.step().mistakes {
                 let mistake = Some(Message::new(&known.say).with("saw:who", "n1"));
                 let made = View { mistake, ..view.clone() };
-                let [one, other] =
-                    Lang::ALL.map(|lang| made.next_command(lang).map(|next| next.line));
-                if one != other {
-                    wrong.push(format!(
-                        "{}/{}: the languages advise {one:?} and {other:?}",
-                        lab.id, known.say
-                    ));
+                let fix = made.next_command(Lang::En).map(|next| next.line).unwrap_or_default();
+                let is_filled = inner.find(&fix.replace("{saw:output}", "")).is_none();
+                if !is_filled || known.states_remedy || known.restart != made.is_told_for_good() {
+                    wrong.push(format!("{}/{}: wrong remedy {fix:?}", lab.id, known.say));
                 }
             }
             for (lang, text) in Lang::ALL

@@ -1,23 +1,26 @@
-//! The life of a lab under a student's hands.
+//! Guides a student through a lab.
 //!
-//! A [`Session`] owns a thread. The screen gives it orders, which never wait ([`Session::check`], [`Session::hint`], …), and
-//! draws its [`View`], an immutable picture that the session replaces whenever something changed; a callback tells the
-//! screen that it did. So nothing that a lab does can make the screen stop.
+//! A [`Session`] runs on its own thread, so nothing that a lab does can block the screen. The screen
+//! sends it orders ([`Session::check`], [`Session::hint`], …) and draws its [`View`], an immutable
+//! snapshot that is replaced after each change.
 //!
-//! A step goes: *preparing* (its setup runs) → *acting* (the student's turn) → *checking* (one probe after the other) →
-//! *acting* again, or *passed*. [`Session::cancel`] ends what runs. Who wants to be shown how sees it *showing*: the screen types
-//! the step's commands, and nobody is asked anything.
+//! A step goes through the phases *preparing*, *acting* and *checking*, and then returns to *acting*
+//! or is *passed*. In the *showing* phase, the screen types the commands and no questions are asked.
 //!
-//! While it is the student's turn the session watches: what was typed is noted, and how a question came out, in the moment
-//! in which it does.
+//! Like the Raft core, the logic is a pure state machine (`machine`) that turns inputs into effects
+//! (`protocol`). The `driver` executes the effects. The golden scripts in `scripts/` show both.
 
+mod driver;
 #[cfg(test)]
 mod every_message;
+#[cfg(test)]
+mod golden;
+mod machine;
 mod next_command;
+mod protocol;
 #[cfg(test)]
 mod tests;
 mod view;
-mod worker;
 
 pub use view::{CommandLine, Out, Outcome, Phase, Probe, ProbeLine, QuestionLine, View};
 
@@ -29,18 +32,19 @@ use super::course::Lab;
 use super::progress::Progress;
 use super::stage::Stage;
 use super::vars;
-use worker::{Order, Shared, Worker};
+use driver::{Driver, Shared, Wake};
+use protocol::Order;
 
-/// A lab that lives. Dropping it ends what runs, and the thread.
+/// A running lab. Dropping it cancels the current operation and ends its thread.
 pub struct Session {
-    orders: Option<Sender<Order>>,
+    wake: Sender<Wake>,
     shared: Arc<Shared>,
     thread: Option<std::thread::JoinHandle<()>>,
 }
 
 impl Session {
-    /// Opens a lab at the step where the student was, and begins to prepare it. `changed` is called, on the session's
-    /// thread, whenever there is a new [`View`].
+    /// Opens a lab at the student's current step. `changed` is called on the session's thread
+    /// whenever there is a new [`View`].
     pub fn open(
         lab: Arc<Lab>,
         stage: Arc<dyn Stage>,
@@ -59,19 +63,21 @@ impl Session {
             ..View::new(lab, resumed.unwrap_or(0), progress.record.clone(), vars)
         };
         let cancelled = Arc::new(AtomicBool::new(false));
-        let (orders, inbox) = channel();
+        let (wake, inbox) = channel();
         let shared = Arc::new(Shared {
             view: Mutex::new(Arc::new(view.clone())),
             cancelled,
             changed: Box::new(changed),
         });
-        let worker = Worker::new(view, stage, progress, shared.clone());
-        let thread =
-            std::thread::Builder::new().name("lab".into()).spawn(move || worker.live(&inbox)).ok();
-        Self { orders: Some(orders), shared, thread }
+        let (driver, sender) = (Driver::new(view, stage, progress, shared.clone()), wake.clone());
+        let thread = std::thread::Builder::new()
+            .name("lab".into())
+            .spawn(move || driver.run(&sender, &inbox))
+            .ok();
+        Self { wake, shared, thread }
     }
 
-    /// The session as it is now.
+    /// Returns the current view.
     pub fn view(&self) -> Arc<View> {
         self.shared.view.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -81,7 +87,7 @@ impl Session {
         self.order(Order::Check);
     }
 
-    /// Opens the next hint.
+    /// Opens the next useful hint, if there is one.
     pub fn hint(&self) {
         self.order(Order::Hint);
     }
@@ -91,7 +97,7 @@ impl Session {
         self.order(Order::Answer(question.into(), choice.into()));
     }
 
-    /// Goes to the next step. Only from a step that is done, or was before it was begun anew.
+    /// Goes to the next step, if this one is done or was passed before a restart.
     pub fn next(&self) {
         let view = self.view();
         if view.may_go_on(view.at) && view.at + 1 < view.lab.steps.len() {
@@ -99,45 +105,43 @@ impl Session {
         }
     }
 
-    /// Goes to the next step whatever became of this one; if it is not passed, it counts as shown.
+    /// Goes to the next step unconditionally. An unfinished step counts as shown.
     pub fn skip(&self) {
         self.order(Order::Skip);
     }
 
-    /// Begins the step anew: its answers, hints and marks are forgotten, and its setup runs.
+    /// Restarts the step: clears its answers and runs its setup. Opened hints and points are kept.
     pub fn reset_step(&self) {
         self.cancel();
         self.order(Order::ResetStep);
     }
 
-    /// Begins the lab anew. The old record is archived under its attempt's number.
+    /// Restarts the lab. The old record is archived under its attempt number.
     pub fn reset_lab(&self) {
         self.cancel();
         self.order(Order::ResetLab);
     }
 
-    /// Shows how the step is done; it then gives no points.
+    /// Demonstrates the step. A demonstration earns no points.
     pub fn show(&self) {
         self.order(Order::Show);
     }
 
-    /// Ends what runs just now.
+    /// Cancels the current setup or check.
     pub fn cancel(&self) {
         self.shared.cancelled.store(true, Relaxed);
     }
 
     fn order(&self, order: Order) {
-        if let Some(orders) = &self.orders {
-            // The worker is gone only if it panicked; then the view stays as it is.
-            let _ = orders.send(order);
-        }
+        // The thread is gone only if it panicked. The view then stays as it is.
+        let _ = self.wake.send(Wake::Order(order));
     }
 }
 
 impl Drop for Session {
     fn drop(&mut self) {
         self.cancel();
-        self.orders = None;
+        let _ = self.wake.send(Wake::Quit);
         if let Some(thread) = self.thread.take() {
             let _ = thread.join();
         }

@@ -1,4 +1,4 @@
-//! The life of a lab, on a stage that a script plays.
+//! Tests of a whole session, with its thread, on a scripted stage.
 
 mod leaving;
 
@@ -55,7 +55,7 @@ steps:
   two: {title: two, goal: wait, hints: [a, b, c], debrief: done}
 ";
 
-/// A session with what a test needs around it.
+/// A session with its stage and its state folder.
 struct Play {
     fake: Arc<Fake>,
     session: Session,
@@ -92,7 +92,7 @@ impl Play {
         )
     }
 
-    /// Waits until the view is so.
+    /// Waits until the view satisfies the condition.
     fn until(&self, what: &str, so: impl Fn(&View) -> bool) -> Arc<View> {
         let deadline = Instant::now() + Duration::from_secs(20);
         loop {
@@ -117,7 +117,7 @@ impl Play {
         self.fake.tell("n9", r#"{"process":{"ended":{"how":"killed"}}}"#);
     }
 
-    /// Checks, and waits for the verdict.
+    /// Runs a check and waits for the verdict.
     fn check(&self) -> Arc<View> {
         let attempts = |view: &View| view.record.steps.get("one").map_or(0, |r| r.attempts);
         let before = attempts(&self.session.view());
@@ -128,7 +128,7 @@ impl Play {
     }
 }
 
-/// Set up, failed with a known mistake, passed, and on to the next step; each with its words.
+/// Sets up a step, fails it with a known mistake, passes it and moves on.
 #[test]
 fn a_step_is_failed_and_passed() {
     let play = Play::open();
@@ -141,7 +141,7 @@ fn a_step_is_failed_and_passed() {
     assert_eq!(
         view.goal(Lang::ZhCn),
         "ask tea of n1",
-        "holes are filled, a missing language falls back"
+        "placeholders are filled, a missing language falls back"
     );
     play.asks("GET tea");
     let view = play.check();
@@ -166,7 +166,7 @@ fn a_step_is_failed_and_passed() {
     let view = play.check();
     assert_eq!((view.phase.clone(), view.state(0)), (Phase::Passed, State::Passed));
     assert_eq!(view.mistake, None);
-    // Nobody waited for the disks; but the book did.
+    // The verdict does not wait for the disks to be read, but the evidence does.
     play.fake.tell("keeper", r#"{"disk":{"containers":{"names":["tardy"]}}}"#);
     for frozen in [true, false] {
         play.fake.tell("keeper", &format!(r#"{{"clock":{{"speed":1.0,"frozen":{frozen}}}}}"#));
@@ -181,12 +181,12 @@ fn a_step_is_failed_and_passed() {
     assert_eq!(view.probes(Lang::En)[0].passed, Some(true), "what was found can be read again");
     assert!(sealed_log::text(&play.folder.path().join("state")).unwrap().contains("tardy"));
     play.session.reset_lab();
-    play.until("anew", |view| view.at == 0 && view.phase == Phase::Acting);
+    play.until("restarted", |view| view.at == 0 && view.phase == Phase::Acting);
     play.session.next();
-    play.until("who has passed it goes on", |view| view.at == 1);
+    play.until("a passed step can be left after a restart", |view| view.at == 1);
 }
 
-/// No verdict before it happened, whatever was said; then at once, and a late answer is looked up.
+/// A prediction is resolved only by the event. A later answer is marked as looked up.
 #[test]
 fn a_prediction_is_judged_by_what_happened_after_it() {
     let play = Play::open();
@@ -208,7 +208,7 @@ fn a_prediction_is_judged_by_what_happened_after_it() {
         play.until("right", |view| matches!(outcome(view), Outcome::AsSaid(out) if out.looked_up));
     assert_eq!(view.questions(Lang::En)[1].missed, ["no"], "what was said first stays");
     let plain = |view: &View| view.questions(Lang::En)[0].outcome.clone();
-    // Who leads is as it is when one answers.
+    // A question about the current leader is judged at the time of the answer.
     play.fake.tell("n1", r#"{"process":{"ended":{"how":"killed"}}}"#);
     play.fake.tell(
         "n2",
@@ -224,7 +224,7 @@ fn a_prediction_is_judged_by_what_happened_after_it() {
     play.until("seen", |view| matches!(plain(view), Outcome::AsSaid(out) if out.looked_up));
 }
 
-/// The step's commands stand there with the student's own names, and are ticked off whoever asked for them.
+/// Commands are shown with the student's values, and are ticked whether typed or run by a key.
 #[test]
 fn commands_are_ticked_off() {
     let play = Play::open();
@@ -232,7 +232,7 @@ fn commands_are_ticked_off() {
     let lines: Vec<_> =
         view.commands(Lang::En).into_iter().map(|c| (c.line, c.about, c.done)).collect();
     assert_eq!(lines[1], ("lab start n1".into(), "start it".into(), false));
-    // That is another command.
+    // This is a different command.
     play.fake.tell(
         "shell",
         r#"{"typed":{"line":"lab start n1 n2","folder":"/","status":0,"output":""}}"#,
@@ -247,10 +247,10 @@ fn commands_are_ticked_off() {
     play.until("typed", |view| view.commands(Lang::En)[1].done);
 }
 
-/// However a person works, what is offered is what is missing: a folder that one stands in is not, nor is what came about in another
-/// way; what is gone again is. Who only looks can do so in the end.
+/// The next command is the first one whose postcondition is false, however the student works.
+/// Read-only commands can wait until the end.
 #[test]
-fn what_is_missing_is_offered() {
+fn the_next_command_follows_the_postconditions() {
     let lines = "['cd /srv', {look: ls /srv/a}, {type: lab freeze, done: {clock: frozen}}, 'lab client n1 SET {key} 1']";
     let lab = LAB.replace("[lab kill n1, 'lab start {leader}']", lines);
     let play = Play::of(&lab, &TEXTS.replace("[end it, start it]", "[a, b, c, d]"));
@@ -264,7 +264,7 @@ fn what_is_missing_is_offered() {
     offers("ls /srv/a");
     play.check();
     offers("lab freeze");
-    // Who did it twice and brought nothing about is told why, unasked.
+    // After two attempts without effect, the mistake is shown without a check.
     play.asks("GET tea");
     for _ in 0..2 {
         play.fake.tell(
@@ -278,7 +278,7 @@ fn what_is_missing_is_offered() {
     clock(true);
     play.until("frozen", |view| view.commands(Lang::En)[2].done);
     offers("lab client n1 SET tea 1");
-    // Who did it all, and not well, is told what is missing, and not the way to where one looks.
+    // When all commands were run and a check fails, the check is shown and not the `cd`.
     for (line, folder) in [("lab client n1 SET tea 1", "/srv"), ("cd /", "/")] {
         let typed = format!(
             r#"{{"typed":{{"line":"{line}","folder":"{folder}","status":0,"output":""}}}}"#
@@ -293,7 +293,7 @@ fn what_is_missing_is_offered() {
     play.asks("SET tea 1");
     clock(true);
     offers("ls /srv/a");
-    // Who has looked in the very line that did the work has looked.
+    // A read-only command counts when it is on the same line as the command before it.
     clock(false);
     play.until("thawed", |view| !view.commands(Lang::En)[2].done);
     clock(true);
@@ -304,9 +304,9 @@ fn what_is_missing_is_offered() {
     play.until("seen", |view| view.commands(Lang::En).iter().all(|command| command.done));
 }
 
-/// Who began with what comes second is offered what comes first, before any check.
+/// A student who starts with the second command is offered the first one.
 #[test]
-fn what_was_left_out_is_offered() {
+fn a_skipped_command_is_offered() {
     let lines = "{type: lab freeze, done: {clock: frozen}}, {type: lab kill n1, done: {seen: [{process: {ended: {}}}]}}, \
                  {look: ls /srv/a}";
     let play = Play::of(
@@ -319,9 +319,9 @@ fn what_was_left_out_is_offered() {
     assert_eq!(view.next_command(Lang::En).map(|next| next.line).as_deref(), Some("lab freeze"));
 }
 
-/// Where only the step's beginning helps, what is so by mistake answers no question.
+/// After a mistake that requires a restart, events resolve no question.
 #[test]
-fn what_is_spoilt_answers_nothing() {
+fn a_lost_step_resolves_no_question() {
     let play = Play::of(LAB, &TEXTS.replace("you only read {key}", "`Esc u` begins the step anew"));
     play.until("acting", |view| view.phase == Phase::Acting);
     play.asks("GET tea");
@@ -331,9 +331,9 @@ fn what_is_spoilt_answers_nothing() {
     assert!(matches!(play.check().questions(Lang::En)[1].outcome, Outcome::NotYet(_)));
 }
 
-/// Who was a follower when the step began may lead before anything is done: then another is to be killed.
+/// If the roles change before the student has done anything, the commands follow them.
 #[test]
-fn a_part_is_of_who_plays_it() {
+fn commands_follow_a_change_of_roles() {
     let kill = "{type: 'lab kill {follower}', done: {node: {who: down, is: down}}}";
     let play = Play::of(&LAB.replace("lab kill n1", kill), TEXTS);
     let is = |who: &str, role: &str, term: u64| {
@@ -354,7 +354,7 @@ fn a_part_is_of_who_plays_it() {
     is("n2", "follower", 3);
     is("n1", "leader", 3);
     offers("lab kill n2");
-    // Where two lead the step is about these two.
+    // A step that starts with two leaders keeps its roles.
     is("n2", "leader", 2);
     is("n3", "follower", 3);
     play.session.reset_step();
@@ -367,9 +367,8 @@ fn a_part_is_of_who_plays_it() {
     offers("lab start n1");
 }
 
-/// That a node is gone which the commands name is told at once.
 #[test]
-fn what_is_gone_is_told() {
+fn a_stopped_node_is_reported_at_once() {
     let play = Play::of(
         &LAB.replace("lab kill n1, 'lab start {leader}'", "lab client n1 PING, lab thaw"),
         TEXTS,
@@ -377,16 +376,17 @@ fn what_is_gone_is_told() {
     play.until("acting", |view| view.phase == Phase::Acting);
     play.fake.tell("n1", r#"{"process":{"started":{"role":"node","machine":"n1","pid":7}}}"#);
     play.session.reset_step();
-    play.until("anew", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
+    play.until("restarted", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
     play.fake.tell("n1", r#"{"process":{"ended":{"how":"killed"}}}"#);
     play.until("told", |view| {
-        view.mistake(Lang::En).is_some_and(|told| told.starts_with("n1 ran"))
+        view.mistake(Lang::En).is_some_and(|told| told.starts_with("n1 has stopped"))
     });
 }
 
-/// What has ended is told with the way to bring it back: a brick by its server. Who left out the last word is told, too.
+/// A stopped process is reported with the command that restarts it. So is a command that lacks its
+/// last word.
 #[test]
-fn what_ended_has_a_way_back() {
+fn a_stopped_process_is_reported_with_its_fix() {
     let start = "{type: gluster volume start gv0 force, done: {process: {who: 'server3:/gv0', is: up}}}, cat /m/a";
     let play = Play::of(&LAB.replace("lab kill n1, 'lab start {leader}'", start), TEXTS);
     play.until("acting", |view| view.phase == Phase::Acting);
@@ -407,14 +407,14 @@ fn what_ended_has_a_way_back() {
         r#"{"recipe":{"machine":"server1","folder":"/","words":["glusterfs","--volfile-id=/gv0","/m"]}}"#,
     );
     play.session.reset_step();
-    play.until("anew", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
+    play.until("restarted", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
     let tells = |end: &str| {
         drop(play.until(end, |view| view.mistake(Lang::En).is_some_and(|told| told.ends_with(end))))
     };
     let typed =
         r#"{"typed":{"line":"gluster volume start gv0","folder":"/","status":1,"output":""}}"#;
     play.fake.tell("shell", typed);
-    tells("this step has `gluster volume start gv0 force` there.");
+    tells("this step uses `gluster volume start gv0 force`.");
     let mounts = |volume: &str| {
         play.fake.tell(
             "keeper",
@@ -432,11 +432,11 @@ fn what_ended_has_a_way_back() {
     happens("server2:/gv0", r#"{"ended":{"how":"killed"}}"#);
     play.fake.tell("shell", typed);
     tells("`lab start server2`");
-    // What is paused keeps waiting who looks, so nothing else is told; a setup begins when it goes on.
+    // A paused mount would block the checks, so only that is reported. A restart resumes it.
     happens("mount:/m", r#""paused""#);
     tells("`lab resume mount:/m`");
     play.session.reset_step();
-    play.until("anew", |_| {
+    play.until("restarted", |_| {
         play.fake.commands()[4..].starts_with(&["resume mount:/m".into(), "speed 0.5".into()])
     });
     play.until("set", |view| view.phase == Phase::Acting);
@@ -449,9 +449,10 @@ fn what_ended_has_a_way_back() {
     });
 }
 
-/// Other nodes than are meant, and a world that stands still, are told as soon as it is so; and no more when it is mended.
+/// Wrong arguments and frozen clocks are reported at once, and the message disappears after the
+/// fix.
 #[test]
-fn who_strays_is_told_at_once() {
+fn general_mistakes_are_reported_at_once() {
     let hold = "{type: lab hold n1 n2, done: {link: {from: n1, to: n2, is: held}}}";
     let play = Play::of(&LAB.replace("lab kill n1", hold), TEXTS);
     let tells = |start: &str| {
@@ -492,10 +493,10 @@ fn who_strays_is_told_at_once() {
     tells("");
 }
 
-/// What goes wrong again and again is not offered for ever, nor is advice that did not help: to begin the step anew is, until something comes
-/// about. What ran at the beginning and has ended is told.
+/// A command or a fix that keeps failing is replaced by the advice to restart, until there is
+/// progress.
 #[test]
-fn what_is_offered_goes_in_no_circle() {
+fn a_failing_command_is_not_offered_forever() {
     let (kill, start) = ("lab kill n1", "lab start n1");
     let look = "ls /srv/a";
     let lab = LAB.replace("'lab start {leader}']", "'lab start {leader}', {look: ls /srv/a}]");
@@ -527,19 +528,18 @@ fn what_is_offered_goes_in_no_circle() {
         play.until(line, |view| next(view) == then && view.is_lost(Lang::En) == then.is_empty());
         assert!(
             !then.is_empty() || play.check().is_lost(Lang::En),
-            "a check takes the way out away"
+            "a check must not hide the advice to restart"
         );
     }
     play.fake.tell("mount:/m", r#"{"process":{"started":{"role":"mount","machine":"","pid":7}}}"#);
     play.session.reset_step();
-    play.until("anew", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
+    play.until("restarted", |view| view.phase == Phase::Acting && play.fake.commands().len() == 4);
     play.fake.tell("mount:/m", r#"{"process":{"ended":{"how":"killed"}}}"#);
     play.until("told", |view| {
-        view.mistake(Lang::En).is_some_and(|told| told.starts_with("/m was mounted"))
+        view.mistake(Lang::En).is_some_and(|told| told.starts_with("/m was unmounted"))
     });
 }
 
-/// Only from a step that is done does one go on; hints open one by one.
 #[test]
 fn a_step_is_not_skipped_and_hints_open_one_by_one() {
     let play = Play::open();
@@ -554,7 +554,7 @@ fn a_step_is_not_skipped_and_hints_open_one_by_one() {
     assert_eq!((view.at, view.hints(Lang::En).len()), (0, 3));
 }
 
-/// A step is shown by whoever types what it displays: nobody is asked anything, nothing is answered, and it gives no points.
+/// No question is asked while the solution is shown, and the step gives no points.
 #[test]
 fn a_shown_step_gives_no_points() {
     let play = Play::open();
@@ -574,9 +574,9 @@ fn a_shown_step_gives_no_points() {
     assert!(view.record.steps["one"].answers.is_empty());
 }
 
-/// A reset of the step forgets its answers and what was seen, and runs the setup again.
+/// A restart clears the answers and the events, and runs the setup again.
 #[test]
-fn a_reset_begins_the_step_anew() {
+fn a_restart_clears_answers_and_events() {
     let play = Play::open();
     play.until("acting", |view| view.phase == Phase::Acting);
     play.asks("SET tea 1");

@@ -1,7 +1,7 @@
-//! A session as it is at one moment: everything that a screen draws of a lab, in words.
+//! A snapshot of a session: everything that the screen shows of a lab.
 //!
-//! A [`View`] is of one step. [`View::page`] gives that of any other: what was asked, answered, typed and found there is
-//! in the record, with the names that its machines had, so reading it touches no world.
+//! A [`View`] describes one step. [`View::page`] returns the view of any other step from the stored
+//! record alone, without touching the world.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -12,158 +12,158 @@ use super::super::course::{Lab, Step};
 use super::super::progress::{Record, State, StepRecord};
 use super::super::text::{Lang, Message, fill};
 use super::super::vars::Vars;
-use crate::world::World;
 
-/// What the session does at the moment.
+/// What the session is doing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Phase {
-    /// The step's setup runs.
+    /// The step's setup is running.
     Preparing,
     /// It is the student's turn.
     Acting,
-    /// The checks look.
+    /// The checks are running.
     Checking,
-    /// The screen shows how.
+    /// The screen is demonstrating the solution.
     Showing,
     /// The step is passed; its debrief can be read.
     Passed,
-    /// The setup or the machine's solution did not work; why, in one line. A reset of the step tries again.
+    /// The setup failed, with a one-line reason. Restarting the step tries again.
     Stuck(String),
 }
 
 impl Phase {
-    /// Whether the stage is set, so that there is something to do.
-    fn is_set(&self) -> bool {
+    /// Returns true if the setup has succeeded.
+    fn is_prepared(&self) -> bool {
         !matches!(self, Self::Preparing | Self::Stuck(_))
     }
 
-    /// Whether commands are typed now, by whomever.
+    /// Returns true if the student or the demonstration may type commands.
     pub fn is_open(&self) -> bool {
         matches!(self, Self::Acting | Self::Showing)
     }
 }
 
-/// One check of the step as it goes.
+/// The state of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Probe {
-    /// Not looked at since the student acted.
+    /// Not evaluated since the student's last command.
     Waiting,
     Looking,
-    /// It has found something.
+    /// Evaluated, with this result.
     Found(CheckResult),
 }
 
-/// The session as it is at one moment.
+/// A snapshot of the session.
 #[derive(Debug, Clone)]
 pub struct View {
     pub lab: Arc<Lab>,
     /// The number of the step, from 0.
     pub at: usize,
-    /// What goes on.
+    /// What the session is doing.
     pub phase: Phase,
     /// The step's checks, in order.
     pub probes: Vec<Probe>,
-    /// The known mistake that the last check recognized.
+    /// The mistake that is being reported.
     pub mistake: Option<Message>,
-    /// One that is not told yet, and when it was first seen. Until that is sure, nothing is to be offered.
+    /// A suspected mistake and when it was first seen. No command is offered until it is confirmed
+    /// or disappears.
     pub doubt: Option<(Message, Instant)>,
-    /// What is kept of every step: states, hints opened, answers, how they came out, what was typed.
+    /// The stored progress of every step.
     pub record: Record,
-    /// For each of the step's commands, whether it is its turn, as far as the world goes.
+    /// For each listed command, whether its `after` condition holds.
     pub due: Vec<bool>,
-    /// The commands that went wrong or brought nothing about since something last came about; each as often as it did.
+    /// The listed commands that failed or had no effect since the last progress, once per attempt.
     pub failed: Vec<usize>,
-    /// What was typed since a mistake was recognized that still stands.
+    /// The commands typed since the current mistake was reported.
     pub tried: Vec<String>,
-    /// Whether the step's work is done, however it was: all checks but those of questions would pass.
+    /// Whether the step's work is done: all checks except those of questions would pass.
     pub holds: bool,
-    /// Whether the next step begins in the world as it is now.
+    /// Whether the next step can start in the current world, without its setup.
     pub goes_on: bool,
-    /// Something about the progress file that the student should read.
+    /// A problem with the progress file that the student should know about.
     pub notice: Option<String>,
-    /// The student's own names and numbers.
+    /// The student's own values.
     pub vars: Vars,
 }
 
 /// A command to type.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CommandLine {
-    /// The whole line, as a shell takes it.
+    /// The command line. For a finished command, this is the line that the student really ran.
     pub line: String,
-    /// What it is for, and what to wait for before it.
+    /// Its purpose, and what to wait for before typing it.
     pub about: String,
-    /// Whether it was carried out in this step.
+    /// Whether it is done.
     pub done: bool,
-    /// Whether something must happen before its turn comes; `about` says what.
+    /// Whether it has to wait for something, which `about` describes.
     pub waits: bool,
 }
 
-/// One check in words.
+/// A check, rendered as text.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ProbeLine {
-    /// Passed or failed; `None` while it is not looked at.
+    /// Whether it passed. `None` if it has not been evaluated.
     pub passed: Option<bool>,
-    /// Whether it looks just now.
+    /// Whether it is being evaluated.
     pub looking: bool,
-    /// What is hoped for; empty while it is not looked at.
+    /// What is expected. Empty if it has not been evaluated.
     pub hoped: String,
-    /// What was seen.
+    /// What was observed.
     pub saw: String,
     pub look: String,
 }
 
-/// One question in words.
+/// A question, rendered as text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QuestionLine {
     /// Its id, for [`super::Session::answer`].
     pub id: String,
     /// The question, in Markdown.
     pub ask: String,
-    /// (choice, its text).
+    /// The id and the text of each option.
     pub choices: Vec<(String, String)>,
-    /// Why the right one is right, in Markdown.
+    /// The explanation of the right answer, in Markdown.
     pub because: String,
-    /// What speaks against a wrong answer, in Markdown.
+    /// The response to a wrong answer, in Markdown.
     pub against: String,
     /// The student's choice so far.
     pub chosen: Option<String>,
-    /// What was said, and came out otherwise.
+    /// The wrong answers given so far.
     pub missed: Vec<String>,
-    /// How it stands.
+    /// The state of the question.
     pub outcome: Outcome,
 }
 
-/// How a question stands.
+/// The state of a question.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
-    /// Nobody has answered it.
+    /// Not answered yet.
     Open,
-    /// It is answered, and has not happened yet; what to do so that it does.
+    /// Answered but not resolved yet. The text says what to do next.
     NotYet(String),
-    /// It came out as the student said.
+    /// The answer was right.
     AsSaid(Out),
-    /// It came out otherwise; it is to be answered anew.
+    /// The answer was wrong, and the student must answer again.
     Otherwise(Out),
 }
 
-/// How a question came out.
+/// The resolution of a question.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Out {
-    /// The right choice, in words.
+    /// The text of the right option.
     pub truth: String,
-    /// What was seen that shows it.
+    /// The observation that supports it.
     pub evidence: String,
-    /// Whether the student answered after it could be seen: looked up, not predicted.
+    /// Whether the student answered when the result was already visible.
     pub looked_up: bool,
 }
 
-/// Whether a check is that of this question.
+/// Returns true if the check belongs to this question.
 pub(super) fn asks(check: &Check, question: &str) -> bool {
     matches!(&check.kind, Kind::Predicted(asked) if asked.0 == question)
 }
 
 impl View {
-    /// A step of which no more is known than what is kept.
+    /// Creates the view of a step from the stored record alone.
     pub fn new(lab: Arc<Lab>, at: usize, record: Record, vars: Vars) -> Self {
         Self {
             lab,
@@ -183,12 +183,12 @@ impl View {
         }
     }
 
-    /// The step.
+    /// Returns the current step.
     pub fn step(&self) -> &Step {
         &self.lab.steps[self.at]
     }
 
-    /// The same lab at another step, to read: as it was left, without touching the world.
+    /// Returns a read-only view of another step, as the student left it.
     #[must_use]
     pub fn page(&self, step: usize) -> Self {
         if step == self.at || step >= self.lab.steps.len() {
@@ -208,7 +208,7 @@ impl View {
         }
     }
 
-    /// How far a step is.
+    /// Returns the state of a step.
     pub fn state(&self, step: usize) -> State {
         self.lab
             .steps
@@ -217,25 +217,28 @@ impl View {
             .map_or(State::New, |r| r.state)
     }
 
-    /// Whether one may go on from a step: it is done, or was passed before it was begun anew.
+    /// Returns true if the student may move on from a step: it is done, or was passed before a
+    /// restart.
     pub fn may_go_on(&self, step: usize) -> bool {
         let kept = self.lab.steps.get(step).and_then(|s| self.record.steps.get(&s.id));
         kept.is_some_and(|kept| kept.state.is_done() || kept.passed_at.is_some())
     }
 
-    /// The step's title.
+    /// Returns the step's title.
     pub fn title(&self, lang: Lang) -> String {
         self.fill(self.step().title.get(lang))
     }
 
-    /// What to do, in Markdown. Empty while the step is prepared, for who plays which part is not known before.
+    /// Returns the instructions, in Markdown. Empty during the setup, because the nodes' roles are
+    /// not known yet.
     pub fn goal(&self, lang: Lang) -> String {
-        if self.phase.is_set() { self.fill(self.step().goal.get(lang)) } else { String::new() }
+        if self.phase.is_prepared() { self.fill(self.step().goal.get(lang)) } else { String::new() }
     }
 
-    /// The step's commands, in order; none while it is prepared. Those that it is the exercise to find out are for who is shown.
+    /// Returns the step's commands in order, or none during the setup. Commands that are the
+    /// exercise are included only when the solution is shown.
     pub fn commands(&self, lang: Lang) -> Vec<CommandLine> {
-        if !self.phase.is_set() {
+        if !self.phase.is_prepared() {
             return Vec::new();
         }
         let typed = self.kept().map(|r| r.typed.clone()).unwrap_or_default();
@@ -243,7 +246,7 @@ impl View {
         let lines =
             self.step().lines.iter().enumerate().filter(|(_, one)| is_shown || !one.exercise);
         let line = |(i, to_type): (usize, &super::super::typing::ToType)| CommandLine {
-            line: self.fill(&to_type.line),
+            line: self.substitute(i).unwrap_or_else(|| self.fill(&to_type.line)),
             about: self.fill(to_type.about.get(lang)),
             done: typed.contains(&i),
             waits: !self.due.get(i).copied().unwrap_or(true),
@@ -251,19 +254,19 @@ impl View {
         lines.map(line).collect()
     }
 
-    /// Whether something is missing, as far as is known. What only a client of ours would see is not looked at again by
-    /// itself, so it stands in nobody's way.
+    /// Returns true if a check has failed. `client` checks do not count, because they are not
+    /// re-evaluated automatically and their result may be stale.
     pub fn misses(&self) -> bool {
         self.fails(|kind| !matches!(kind, Kind::Predicted(_) | Kind::Client(_)))
     }
 
-    /// Whether the last check found more missing than an answer.
+    /// Returns true if more than an answer is missing.
     pub fn has_reason(&self) -> bool {
         self.mistake(Lang::En).is_some() || self.fails(|kind| !matches!(kind, Kind::Predicted(_)))
     }
 
-    /// Whether a check of such a kind failed.
-    fn fails(&self, such: fn(&Kind) -> bool) -> bool {
+    /// Returns true if a check of a matching kind failed.
+    pub(super) fn fails(&self, such: fn(&Kind) -> bool) -> bool {
         let failed = |probe: &Probe| matches!(probe, Probe::Found(result) if !result.passed);
         self.step()
             .checks
@@ -272,30 +275,59 @@ impl View {
             .any(|(check, probe)| such(&check.kind) && failed(probe))
     }
 
-    /// The hints opened so far, in Markdown.
+    /// Returns the hints opened so far, in Markdown.
     pub fn hints(&self, lang: Lang) -> Vec<String> {
-        let opened = self.kept().map_or(0, |r| r.hints);
-        self.step().hints.iter().take(opened).map(|hint| self.fill(hint.get(lang))).collect()
+        let opened = self.opened_hints().into_iter().filter_map(|i| self.step().hints.get(i));
+        opened.map(|hint| self.fill(hint.get(lang))).collect()
     }
 
-    /// What is said to who comes back to the step, in Markdown.
+    /// Returns the command that the student ran in place of a finished one.
+    fn substitute(&self, line: usize) -> Option<String> {
+        self.kept().filter(|record| record.typed.contains(&line))?.ran.get(&line).cloned()
+    }
+
+    /// Returns true if the screen would show the same for both views of one lab.
+    pub(super) fn shows_same_as(&self, other: &Self) -> bool {
+        let Self {
+            lab: _,
+            at,
+            phase,
+            probes,
+            mistake,
+            doubt,
+            record,
+            due,
+            failed,
+            tried,
+            holds,
+            goes_on,
+            notice,
+            vars,
+        } = self;
+        (at, phase, probes, record) == (&other.at, &other.phase, &other.probes, &other.record)
+            && (mistake, doubt, notice) == (&other.mistake, &other.doubt, &other.notice)
+            && (due, failed, tried) == (&other.due, &other.failed, &other.tried)
+            && (holds, goes_on, vars) == (&other.holds, &other.goes_on, &other.vars)
+    }
+
+    /// Returns the message for a student who has returned to the step, in Markdown.
     pub fn returned(&self, lang: Lang) -> Option<String> {
-        let message = self.kept().filter(|_| self.phase.is_set())?.returned.as_ref();
+        let message = self.kept().filter(|_| self.phase.is_prepared())?.returned.as_ref();
         message.map(|message| self.say(message, lang))
     }
 
-    /// What the step meant, in Markdown; once it is passed.
+    /// Returns the step's explanation, in Markdown, once the step is done.
     pub fn debrief(&self, lang: Lang) -> Option<String> {
         self.state(self.at).is_done().then(|| self.meaning(lang))
     }
 
-    /// The same, at any time.
+    /// Returns the step's explanation, whether or not the step is done.
     pub fn meaning(&self, lang: Lang) -> String {
         self.fill(self.step().debrief.get(lang))
     }
 
-    /// The checks in words. That of a question hopes for what the question asks. What is missing may be the answer of a question
-    /// that has not come out; as long as there is something to do and it goes well, only that is told.
+    /// Renders the checks. A failed check could give away the answer to an unresolved question, so
+    /// while there is a next command and nothing has gone wrong, only that command is shown.
     pub fn probes(&self, lang: Lang) -> Vec<ProbeLine> {
         let truths = self.kept().map(|kept| &kept.truths);
         let open =
@@ -324,9 +356,9 @@ impl View {
         self.step().checks.iter().zip(&self.probes).map(line).collect()
     }
 
-    /// The step's questions in words; none while it is prepared.
+    /// Renders the step's questions. There are none during the setup.
     pub fn questions(&self, lang: Lang) -> Vec<QuestionLine> {
-        if !self.phase.is_set() {
+        if !self.phase.is_prepared() {
             return Vec::new();
         }
         let nodes = (1..).map_while(|i| self.machine(&format!("node:{i}"))).collect::<Vec<_>>();
@@ -342,10 +374,10 @@ impl View {
             let is_missed =
                 |said: &&String| !said.is_empty() && truth.is_some_and(|it| it != *said);
             let missed: Vec<_> = said.filter(is_missed).cloned().collect();
-            // Where one choice is left, nothing is given away.
+            // With only one option left, the explanation gives nothing away.
             let is_plain =
                 choices.iter().filter(|(choice, _)| !missed.contains(choice)).count() < 2;
-            // What else was done in the run may give another answer, which has other reasons.
+            // The explanation does not apply if the student's run produced an unusual answer.
             let is_usual = q.options == Options::Nodes
                 || q.is.is_empty()
                 || truth.is_none_or(|it| *it == self.fill(&q.is));
@@ -368,13 +400,14 @@ impl View {
         let Some(kept) = self.kept() else { return Outcome::Open };
         let Some(answer) = kept.answers.get(&question.id) else { return Outcome::Open };
         let Some(truth) = kept.truths.get(&question.id) else {
-            let done = self.holds || (0..self.step().lines.len()).all(|i| kept.typed.contains(&i));
+            let done = self.holds || self.left().next().is_none();
             let then = || match done {
+                true if self.is_waiting() => Message::new("predicted.patience"),
                 true if self.misses() => Message::new("predicted.missing"),
                 true => Message::new("predicted.check"),
                 false => Message::new("predicted.act"),
             };
-            // A mistake that stands says itself what to do.
+            // A reported mistake has its own advice.
             let to_do = || self.say(&self.to_do(lang).unwrap_or_else(then), lang);
             return Outcome::NotYet(self.mistake.as_ref().map_or_else(to_do, |_| String::new()));
         };
@@ -390,7 +423,8 @@ impl View {
         if answer.choice == truth.choice { Outcome::AsSaid(out) } else { Outcome::Otherwise(out) }
     }
 
-    /// What to do so that something happens: the next command, or what it waits for. None if all the work was done, and not well.
+    /// Returns the next command or what it waits for. Returns `None` if all commands were run and a
+    /// check still fails.
     fn to_do(&self, lang: Lang) -> Option<Message> {
         if self.misses() && self.left().all(|line| self.step().lines[line].exercise) {
             return None;
@@ -405,7 +439,7 @@ impl View {
         Some(Message::new("predicted.wait").with("about", later.about))
     }
 
-    /// How a question came out, answered or not.
+    /// Returns the resolution of a question, whether or not it was answered.
     pub fn truth(&self, question: &str) -> Option<&Truth> {
         self.kept()?.truths.get(question)
     }
@@ -418,29 +452,20 @@ impl View {
         self.fill(&self.lab.say(self.step(), message, lang))
     }
 
-    /// The machine that a selector meant when the step began.
+    /// Returns the node that a selector matched when the step began.
     fn machine(&self, selector: &str) -> Option<String> {
         self.kept()?.names.get(selector.trim_start_matches("was:")).cloned()
     }
 
-    /// The text with the student's own values, and the machines of when the step began, in its holes.
+    /// Fills placeholders with the student's values and the nodes' roles at the start of the step.
     pub(super) fn fill(&self, text: &str) -> String {
         fill(text, &|name| self.vars.get(name).cloned().or_else(|| self.machine(name)))
     }
 }
 
-/// What is said to who comes back to a world that was closed.
-pub(super) fn returned(world: &World) -> Message {
-    match world.lost.is_empty() {
-        true if world.raft.nodes.is_empty() => Message::new("returned.whole"),
-        true => Message::new("returned.nodes"),
-        false => {
-            let lost: Vec<_> =
-                world.lost.iter().map(|(name, why)| format!("{name} ({why})")).collect();
-            Message {
-                key: "returned.lost".into(),
-                args: [("lost".to_owned(), lost.join(", "))].into(),
-            }
-        }
+impl Step {
+    /// Returns the questions to ask. There are none while the solution is being shown.
+    pub fn asked(&self, state: State) -> Arc<Vec<Question>> {
+        if state.is_shown() { Arc::default() } else { self.predict.clone() }
     }
 }

@@ -1,4 +1,4 @@
-//! The real screen on a terminal of our own, and what a person reads there. All that must know how the screen looks is in
+//! Runs the screen on a pseudo-terminal and reads it. All knowledge of the screen's layout is in
 //! this file.
 
 use std::num::NonZeroU16;
@@ -14,11 +14,11 @@ use crate::lab::session::QuestionLine;
 use crate::tui::digits;
 use crate::tui::pty::{Output, Pty};
 
-/// When nothing came for so long, the screen stands still; a picture that always moves is looked at now and then.
+/// The screen is idle after `STILL` without output. An animated screen is read after `GLANCE`.
 const STILL: Duration = Duration::from_millis(100);
 const GLANCE: Duration = Duration::from_millis(300);
-/// Columns of the guide's text where it stands beside the picture.
-const GUIDE: std::ops::Range<u16> = 2..45;
+/// The columns at which the gap between the guide and the diagram can be.
+const GAP: std::ops::RangeInclusive<u16> = 46..=86;
 
 /// The program on a terminal.
 pub struct Glass {
@@ -28,7 +28,7 @@ pub struct Glass {
 }
 
 impl Glass {
-    /// Starts the program as a person does, with a state directory of its own.
+    /// Starts the program with its own state directory.
     pub fn open(
         state: &Path,
         labs: Option<&Path>,
@@ -55,7 +55,7 @@ impl Glass {
         self.pty.write(keys.into());
     }
 
-    /// Esc, and a key for the screen.
+    /// Presses Esc and then a menu key.
     pub fn menu(&mut self, key: &str) {
         self.types("\x1b");
         self.look();
@@ -71,7 +71,7 @@ impl Glass {
         });
     }
 
-    /// Gives the terminal another size.
+    /// Resizes the terminal.
     pub fn resize(&mut self, columns: u16, rows: u16) {
         if let (Some(c), Some(r)) = (NonZeroU16::new(columns), NonZeroU16::new(rows)) {
             self.parser.screen_mut().set_size(r, c);
@@ -79,7 +79,7 @@ impl Glass {
         }
     }
 
-    /// Looks until the screen stands still.
+    /// Reads output until the screen is idle.
     pub fn look(&mut self) {
         let glance = Instant::now() + GLANCE;
         while let Ok(bytes) = self.out.recv_timeout(STILL) {
@@ -95,7 +95,7 @@ impl Glass {
         (columns.get(), rows.get())
     }
 
-    /// A row's characters in these columns.
+    /// Returns the characters of a row in these columns.
     fn row(&self, y: u16, columns: std::ops::Range<u16>) -> String {
         let cells = columns
             .filter_map(|x| self.parser.screen().cell(y, x))
@@ -103,19 +103,19 @@ impl Glass {
         cells.map(|cell| if cell.has_contents() { cell.contents() } else { " " }).collect()
     }
 
-    /// All of it.
+    /// Returns the whole screen.
     pub fn contents(&self) -> String {
         let (columns, rows) = self.size();
         (0..rows).map(|y| self.row(y, 0..columns).trim_end().to_owned() + "\n").collect()
     }
 
-    /// The last row: a verdict, and what the keys do now.
+    /// Returns the last row, which shows the verdict and the active keys.
     pub fn last_row(&self) -> String {
         let (columns, rows) = self.size();
         self.row(rows - 1, 0..columns).trim().into()
     }
 
-    /// How far below the chosen lab this one stands in the list.
+    /// Returns how many rows this lab is below the selected one in the list.
     pub fn below(&self, title: &str) -> Option<isize> {
         let contents = self.contents();
         let row =
@@ -124,15 +124,23 @@ impl Glass {
         Some(wanted.cast_signed() - row("▸ ")?.cast_signed())
     }
 
-    /// The rows of the guide.
+    /// Returns the rows of the guide.
     fn guide(&self) -> Vec<String> {
         let (columns, rows) = self.size();
-        (1..rows).map(|y| self.row(y, if columns < 120 { 0..columns } else { GUIDE })).collect()
+        let cell = |x| self.parser.screen().cell(1, x);
+        let background = cell(0).map(vt100::Cell::bgcolor);
+        let is_gap = |x: &u16| {
+            cell(*x).is_some_and(|it| it.contents() == "╎" || Some(it.bgcolor()) != background)
+        };
+        let gap = GAP.into_iter().find(is_gap).unwrap_or(*GAP.start());
+        (1..rows)
+            .map(|y| self.row(y, if columns < 120 { 0..columns } else { 2..gap - 1 }))
+            .collect()
     }
 
-    /// Whether the question stands there whole, with a digit before each choice.
+    /// Returns true if the whole question is visible, with a digit before each option.
     pub fn asks(&self, question: &QuestionLine) -> bool {
-        // A number that is its own digit stands there once.
+        // An option whose text is its own digit is shown only once.
         let rest = |text: &'_ str, digit| {
             text.strip_prefix(digit)
                 .filter(|rest| !rest.starts_with(char::is_numeric))
@@ -142,7 +150,7 @@ impl Glass {
             format!("{digit}{}", rest(text, digit).unwrap_or_else(|| text.clone()))
         };
         let choices = question.choices.iter().zip(digits(question)).map(choice);
-        // Between the two may stand that the last answer was wrong, which bears a cross.
+        // A wrong answer is marked with a cross between the question and its options.
         let guide = squeezed(&self.guide().concat()).replace('✗', "");
         let choices = squeezed(&choices.collect::<String>());
         guide
@@ -150,12 +158,12 @@ impl Glass {
             .is_some_and(|(_, below)| below.contains(&choices))
     }
 
-    /// What Tab would take.
+    /// Returns the suggestion that Tab would accept.
     pub fn offer(&self) -> Option<String> {
         self.grey().filter(|_| self.last_row().split_whitespace().any(|word| word == "Tab"))
     }
 
-    /// The grey text in the prompt.
+    /// Returns the grey text in the prompt.
     pub fn grey(&self) -> Option<String> {
         let ((columns, rows), (y, x)) = (self.size(), self.parser.screen().cursor_position());
         if self.parser.screen().hide_cursor() {
@@ -167,7 +175,7 @@ impl Glass {
         grey.split("  ").next().map(str::to_owned).filter(|offer| !offer.trim().is_empty())
     }
 
-    /// The next command as the guide displays it, row for row, if it is in sight.
+    /// Returns the next command as the guide displays it, if it is visible.
     pub fn command(&self) -> Option<String> {
         let guide = self.guide();
         let mut rows = guide.iter().skip_while(|row| !row.starts_with(" ▸ "));
@@ -183,7 +191,7 @@ impl Glass {
     }
 }
 
-/// Without blanks and Markdown's marks: where a text breaks does not matter.
+/// Removes whitespace and Markdown marks, so that line breaks do not affect a comparison.
 fn squeezed(text: &str) -> String {
     text.chars().filter(|c| !c.is_whitespace() && !matches!(c, '`' | '*')).collect()
 }

@@ -1,8 +1,7 @@
-//! Who leaves, or ends what runs, and comes back.
+//! Tests of cancelling, leaving a lab and returning to it.
 
 use super::*;
 
-/// What runs is ended at once by a cancel, and a session that is opened again is where it was left.
 #[test]
 fn a_cancel_ends_what_runs_and_a_restart_resumes() {
     let mut play = Play::open();
@@ -23,10 +22,10 @@ fn a_cancel_ends_what_runs_and_a_restart_resumes() {
     play.session.cancel();
 }
 
-/// A step that was left in the middle goes on: no setup runs again, and what happened before it was left counts. That the world
-/// was closed meanwhile is said.
+/// A step that was left halfway continues without its setup, and earlier events still count. The
+/// student is notified if the world was closed in between.
 #[test]
-fn a_step_that_was_left_goes_on() {
+fn an_interrupted_step_continues() {
     let mut play = Play::open();
     play.until("acting", |view| view.phase == Phase::Acting);
     let lines = ["lab kill n1", "lab start n1"];
@@ -61,8 +60,9 @@ fn a_step_that_was_left_goes_on() {
         view.probes
     );
     assert_eq!(play.fake.commands(), done, "nothing was set up");
-    // Of who was killed while it was set up all is typed again; if that goes wrong it is told that it is lost.
-    for said in ["**anew**", "typed again"] {
+    // If the program was killed during the setup, the finished commands are replayed. If that
+    // fails, the step restarts.
+    for said in ["**from the beginning**", "replayed"] {
         let mut progress = Progress::open(&play.folder.path().join("state"), "lab");
         progress.note("one", |record| (record.begun, record.typed) = (None, [0, 1].into()));
         (play.session, play.news) = Play::session(&play.folder, &play.fake);
@@ -76,7 +76,7 @@ fn a_step_that_was_left_goes_on() {
     }
 }
 
-/// Who led is known too where the world was closed again before anybody could lead.
+/// The leader is remembered even if the world was closed again before an election.
 #[test]
 fn a_world_that_was_closed_twice_has_its_leader() {
     let mut play = Play::open();
@@ -95,18 +95,20 @@ fn a_world_that_was_closed_twice_has_its_leader() {
         std::thread::sleep(Duration::from_millis(5));
     }
     is("leader");
-    play.until("back", |view| view.returned(Lang::En).is_some_and(|told| told.contains("goes on")));
+    play.until("back", |view| {
+        view.returned(Lang::En).is_some_and(|told| told.contains("continues"))
+    });
 }
 
-/// Nor is a step of Raft whose leader can be elected again; one that lives on two leaders is set up anew.
+/// A Raft step continues if its leader can be re-elected. A step with two leaders restarts.
 #[test]
-fn who_led_when_the_world_was_closed_leads_again() {
+fn the_previous_leader_is_restored_if_possible() {
     let mut play = Play::open();
     play.until("acting", |view| view.phase == Phase::Acting);
     let rounds = [
-        ("follower", false, "goes on"),
-        ("follower", true, "**anew**"),
-        ("leader", false, "**anew**"),
+        ("follower", false, "continues"),
+        ("follower", true, "**from the beginning**"),
+        ("leader", false, "**from the beginning**"),
     ];
     for (role, held, said) in rounds {
         let rule = format!(r#"{{"held":{held}}}"#);
@@ -127,6 +129,9 @@ fn who_led_when_the_world_was_closed_leads_again() {
             "{said}: {:?}",
             view.returned(Lang::En)
         );
-        assert_eq!(play.fake.commands()[before..].contains(&"speed 0.5".into()), said != "goes on");
+        assert_eq!(
+            play.fake.commands()[before..].contains(&"speed 0.5".into()),
+            said != "continues"
+        );
     }
 }
