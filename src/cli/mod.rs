@@ -39,6 +39,7 @@ use crate::tools::{self, Verb, lab};
 
 /// The program's commands, each with one line of help. Commands without help are internal.
 const VERBS: &[(&str, Verb, &str)] = &[
+    ("playground", screen::playground, "experiment freely with Raft, a union and a volume"),
     ("run", run::main, "run a command or a shell in a new world"),
     ("enter", enter::main, "join a running world from another terminal"),
     ("demo", demo::main, "present a lab in a lecture"),
@@ -66,7 +67,7 @@ const VERBS: &[(&str, Verb, &str)] = &[
 ];
 
 /// Commands that only work on the host, not inside a world.
-const OUTSIDE: [&str; 6] = ["run", "enter", "demo", "worlds", "doctor", "screen"];
+const OUTSIDE: [&str; 7] = ["playground", "run", "enter", "demo", "worlds", "doctor", "screen"];
 
 /// The options that precede the command.
 #[derive(Parser)]
