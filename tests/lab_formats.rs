@@ -98,7 +98,7 @@ fn an_earlier_edition_keeps_its_checks() {
 #[test]
 fn a_lab_in_the_first_format_passes_its_test() {
     let lab = "schema: 1
-world: {nodes: 3, test_speed: 0.2}
+world: {nodes: 1}
 steps:
   - id: one
     points: 100
@@ -113,7 +113,7 @@ steps:
       - try: [{shell: 'false'}]
       - repeat: [client was:leader SET x 1]
         until: {committed: {entry: SET x 1}}
-      - kill n1 n2 n3
+      - kill n1
 ";
     let texts = "title: t\nsteps:\n  one: {title: t, goal: g, hints: [h], debrief: d, \
         predict: {q: {ask: a}}}";

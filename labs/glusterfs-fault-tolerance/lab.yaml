@@ -504,13 +504,13 @@ steps:
           - file: {path: '/data/brick1/gv1/{note}', on: server1, equal: '{m}'}
           - file: {path: '/data/brick1/gv1/{note}', on: server2, equal: '{m}'}
           # Healing preserves the time of the write, which was before server1 restarted.
-          - not: &anew {shell: {run: 'cd /run/terrarium/world/servers/server2; for f in /data/brick1/gv1/{note} data/brick1/gv1/{note}; do [ $f -nt /run/gluster/vols/gv1/server1-data-brick1-gv1.pid ] || exit 1; done'}}
+          - not: &rewritten {shell: {run: 'cd /run/terrarium/world/servers/server2; for f in /data/brick1/gv1/{note} data/brick1/gv1/{note}; do [ $f -nt /run/gluster/vols/gv1/server1-data-brick1-gv1.pid ] || exit 1; done'}}
         as: equal
     mistakes:
       - *deleted
       - when:
           any:
-            - *anew
+            - *rewritten
             - all:
                 - file: {path: '/data/brick1/gv1/{note}', on: server1, equal: '{n}'}
                 - file: {path: '/data/brick1/gv1/{note}', on: server2, equal: '{n}'}

@@ -29,6 +29,9 @@ const PATIENCE: Duration = Duration::from_secs(120);
 /// A key that has had no effect for this long is assumed to be lost.
 const MISSED: Duration = Duration::from_secs(10);
 
+/// The test fails after this many actions in one step, because the screen is leading in a circle.
+const MAX_ACTIONS: u32 = 100;
+
 /// The simulated student.
 pub struct Person {
     lab: Arc<Lab>,
@@ -209,7 +212,7 @@ impl Person {
         let (mut last, mut since) = (Sees::Nothing, Instant::now());
         let (mut looked, mut left, mut written) =
             (false, false, step.lines.iter().all(|line| !line.exercise));
-        let mut answered = BTreeMap::<usize, bool>::new();
+        let (mut answered, mut actions) = (BTreeMap::<usize, bool>::new(), 0);
         // After working out of order, commands may fail, but the screen must still offer a way on.
         let (mut hurries, mut strict) = (way % 4 == 1 && step.lines.len() > 1, true);
         loop {
@@ -225,6 +228,10 @@ impl Person {
                 continue;
             }
             last = Sees::Nothing;
+            actions += 1;
+            if actions > MAX_ACTIONS {
+                return Err(tr!("lab-person-dead-end"));
+            }
             if !std::mem::replace(&mut looked, true) {
                 if self.check()? {
                     return Err(tr!("lab-test-passes-untouched"));

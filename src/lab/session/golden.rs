@@ -135,6 +135,7 @@ impl Runner for Script {
                     status = value.parse()?
                 }
                 goldenscript::Argument::KeyValue(_, value) => began = value.parse()?,
+                other => return Err(format!("unknown argument {other:?}").into()),
             }
         }
         match (command.name.as_str(), &words[..]) {

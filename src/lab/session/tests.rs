@@ -198,7 +198,7 @@ fn a_prediction_is_judged_by_what_happened_after_it() {
         "answered",
         |view| matches!(outcome(view), Outcome::NotYet(next) if next.contains("lab kill n1")),
     );
-    assert!(matches!(outcome(&play.check()), Outcome::NotYet(_)), "a check is no event");
+    assert!(matches!(outcome(&play.check()), Outcome::NotYet(_)), "a check resolves nothing");
     play.ends();
     play.until("out", |view| matches!(outcome(view), Outcome::Otherwise(out) if out.truth == "yes" && !out.looked_up));
     let against = |view: &View, question: usize| view.questions(Lang::En)[question].against.clone();
@@ -322,7 +322,7 @@ fn a_skipped_command_is_offered() {
 /// After a mistake that requires a restart, events resolve no question.
 #[test]
 fn a_lost_step_resolves_no_question() {
-    let play = Play::of(LAB, &TEXTS.replace("you only read {key}", "`Esc u` begins the step anew"));
+    let play = Play::of(LAB, &TEXTS.replace("you only read {key}", "`Esc u` restarts the step"));
     play.until("acting", |view| view.phase == Phase::Acting);
     play.asks("GET tea");
     play.check();
