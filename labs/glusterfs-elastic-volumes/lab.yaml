@@ -23,6 +23,7 @@ steps:
           remove: [/srv/writer]
       - &pool
         shell: gluster peer probe server2 && gluster peer probe server3
+      - start server4
       - &distributed
         shell: gluster volume create gv0 server1:/data/brick1/gv0 server2:/data/brick1/gv0 server3:/data/brick1/gv0
       - &fill
@@ -70,7 +71,7 @@ steps:
       - *stop-writer
       - *wipe
       - *pool
-      - &fourth {shell: gluster peer probe server4}
+      - &fourth {shell: lab start server4 && gluster peer probe server4}
       - *distributed
       - *fill
       - *writer

@@ -28,8 +28,9 @@ pub(super) struct Machine {
     start: Arc<World>,
     activity: Activity,
     watch: Watch,
-    /// The view that the screen has.
-    published: View,
+    /// The view that the screen has. `None` after an order or a command, which the screen needs
+    /// acknowledged even if the view has not changed.
+    published: Option<View>,
     /// The record that the progress file has.
     saved: Record,
 }
@@ -72,7 +73,7 @@ impl Machine {
             watch: Watch::new(world.seq, now),
             start: world,
             activity: Activity::Idle,
-            published: view.clone(),
+            published: Some(view.clone()),
             saved: view.record.clone(),
             view,
         }
@@ -103,8 +104,9 @@ impl Machine {
                 | Activity::Checking(_)
                 | Activity::Replaying(_)
         );
-        if is_consistent && !self.view.shows_same_as(&self.published) {
-            self.published = self.view.clone();
+        let is_published = self.published.as_ref().is_some_and(|it| self.view.shows_same_as(it));
+        if is_consistent && !is_published {
+            self.published = Some(self.view.clone());
             output.push(Effect::Publish);
         }
         output.extend(effects);
@@ -126,7 +128,10 @@ impl Machine {
         };
         match (std::mem::replace(&mut self.activity, Activity::Idle), input) {
             (Activity::Idle, Input::Open) => self.open(),
-            (Activity::Idle, Input::Order(order)) => self.obey(now, order),
+            (Activity::Idle, Input::Order(order)) => {
+                self.published = None;
+                self.obey(now, order)
+            }
             (Activity::Idle, Input::Events(events)) => self.on_events(now, &events),
             (Activity::Idle, Input::Timer) => self.on_timer(now),
             (Activity::Idle, Input::DemoFinished) => self.check(now),

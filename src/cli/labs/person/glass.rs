@@ -17,6 +17,8 @@ use crate::tui::pty::{Output, Pty};
 /// The screen is idle after `STILL` without output. An animated screen is read after `GLANCE`.
 const STILL: Duration = Duration::from_millis(100);
 const GLANCE: Duration = Duration::from_millis(300);
+/// The left margin of the guide when it is next to the diagram.
+const MARGIN: u16 = 2;
 /// The columns at which the gap between the guide and the diagram can be.
 const GAP: std::ops::RangeInclusive<u16> = 46..=86;
 
@@ -124,8 +126,8 @@ impl Glass {
         Some(wanted.cast_signed() - row("▸ ")?.cast_signed())
     }
 
-    /// Returns the rows of the guide.
-    fn guide(&self) -> Vec<String> {
+    /// Returns the rows of the guide. Next to the diagram, they start at column `left`.
+    fn guide(&self, left: u16) -> Vec<String> {
         let (columns, rows) = self.size();
         let cell = |x| self.parser.screen().cell(1, x);
         let background = cell(0).map(vt100::Cell::bgcolor);
@@ -134,7 +136,7 @@ impl Glass {
         };
         let gap = GAP.into_iter().find(is_gap).unwrap_or(*GAP.start());
         (1..rows)
-            .map(|y| self.row(y, if columns < 120 { 0..columns } else { 2..gap - 1 }))
+            .map(|y| self.row(y, if columns < 120 { 0..columns } else { left..gap - 1 }))
             .collect()
     }
 
@@ -151,7 +153,7 @@ impl Glass {
         };
         let choices = question.choices.iter().zip(digits(question)).map(choice);
         // A wrong answer is marked with a cross between the question and its options.
-        let guide = squeezed(&self.guide().concat()).replace('✗', "");
+        let guide = squeezed(&self.guide(MARGIN).concat()).replace('✗', "");
         let choices = squeezed(&choices.collect::<String>());
         guide
             .split_once(&squeezed(&question.ask))
@@ -177,15 +179,17 @@ impl Glass {
 
     /// Returns the next command as the guide displays it, if it is visible.
     pub fn command(&self) -> Option<String> {
-        let guide = self.guide();
-        let mut rows = guide.iter().skip_while(|row| !row.starts_with(" ▸ "));
-        let mut line = rows.next()?.strip_prefix(" ▸ ")?.to_owned();
+        let guide = self.guide(MARGIN);
+        let first = guide.iter().position(|row| row.starts_with(" ▸ "))?;
+        let mut line = guide[first].strip_prefix(" ▸ ")?.to_owned();
+        // A row that continues a word has no margin.
+        let mut rows = self.guide(0).into_iter().skip(first + 1);
         loop {
             line.truncate(line.trim_end().trim_end_matches(" Tab").trim_end().len());
             if !line.ends_with('\\') {
                 return Some(line);
             }
-            let next = rows.next().filter(|row| !row.starts_with("PgDn "))?;
+            let next = rows.next().filter(|row| !row.trim_start().starts_with("PgDn "))?;
             line = format!("{line}\r{next}");
         }
     }

@@ -125,6 +125,7 @@ impl Machine {
     pub(super) fn on_events(&mut self, now: Instant, events: &[Arc<Event>]) -> Vec<Effect> {
         self.watch.receive(events);
         if self.view.phase.is_open() && events.iter().any(|event| event.what.is_act()) {
+            self.published = None;
             self.begin_round(now, true, false)
         } else {
             Vec::new()
