@@ -69,6 +69,9 @@ pub fn standing(hand_in: &HandIn, lab: &Lab, step: &Step) -> Standing {
 
 /// Repeats a step's checks on a record of it.
 pub(super) fn judge(page: &Page, lab: &Lab, step: &Step) -> Standing {
+    // Work is judged by the version of the lab that it was done with.
+    let lab = lab.at_edition(&page.edition);
+    let step = lab.steps.iter().find(|earlier| earlier.id == step.id).unwrap_or(step);
     let found = page.evidence.judge(lab, step, &page.record, page.seed);
     match found.into_iter().find(|result| !result.passed) {
         None => Standing::Passed,

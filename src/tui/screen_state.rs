@@ -321,6 +321,7 @@ impl Ui {
                     {
                         Offer::Wait("offer-exercise")
                     }
+                    None if lesson.is_waiting() => Offer::Wait("offer-wait"),
                     None if lesson.misses() || !lesson.holds && !commands.is_empty() => {
                         Offer::Wait("offer-watch")
                     }
