@@ -23,7 +23,7 @@ use super::protocol::{
 use super::protocol::{
     Commit, Compare, FriendRemove, FriendUpdate, Lock, Peer, Probe, Query, Scrub, Stage, Unlock,
 };
-use super::server_paths::ServerPaths;
+use super::server_paths::{MIGRATION_MARKER, ServerPaths};
 use super::state::State;
 use super::task::Task;
 use super::{groups, hooks, log, store};
@@ -89,7 +89,6 @@ pub struct Manager {
 impl Manager {
     /// Runs glusterd until the process exits.
     pub async fn serve(place: ServerPaths, network: TcpListener) -> io::Result<()> {
-        let is_migrating = store::has_version1(&place.state);
         let state = Mutex::new(store::open(&place.state)?);
         groups::install(&place.state)?;
         hooks::create_folders(&place.state)?;
@@ -111,7 +110,7 @@ impl Manager {
         });
         tokio::spawn(manager.clone().reroute(rerouted));
         let answering = tokio::spawn(manager.clone().serve_machines(network));
-        manager.start_up(is_migrating).await;
+        manager.start_up().await;
         manager.ready.cancel();
         manager.schedule_scrubs();
         answering.await.map_err(io::Error::other)?
@@ -213,14 +212,16 @@ impl Manager {
 
     /// Adopts running processes, starts missing ones and connects to the peers. When a saved world
     /// is reopened, a missing brick was already dead, so it stays dead.
-    async fn start_up(self: &Arc<Self>, is_migrating: bool) {
+    async fn start_up(self: &Arc<Self>) {
         let (name, uuid) = (&self.place.name, self.uuid());
         self.log('I', &format!("Started running glusterd version 10.3 on {name} ({uuid})"));
         self.save();
+        let marker = self.place.state.join(MIGRATION_MARKER);
+        let is_migrating = marker.exists();
         if is_migrating {
             self.start_migrated_peers();
         }
-        let as_it_was = std::env::var_os(AS_IT_WAS).is_some();
+        let as_it_was = !is_migrating && std::env::var_os(AS_IT_WAS).is_some();
         let volumes: Vec<_> = self.state().volumes.values().cloned().collect();
         for volume in &volumes {
             self.tell_volume(&volume.name);
@@ -236,6 +237,7 @@ impl Manager {
         let peers: Vec<Uuid> = self.state().peers.iter().map(|p| p.uuid).collect();
         let wait = if is_migrating { MIGRATED_PEER_WAIT } else { PEER_WAIT };
         self.until_connected(&peers, wait).await;
+        let _ = std::fs::remove_file(marker);
         self.announce().await;
         self.enforce_server_quorum().await;
         self.resume_tasks().await;

@@ -15,6 +15,8 @@ use crate::world;
 
 /// The environment variable that overrides the name of the current server.
 pub const SERVER: &str = hosts::SERVER;
+/// This file is in the store from a migration until glusterd has started its bricks and peers.
+pub(super) const MIGRATION_MARKER: &str = "migration-pending";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerPaths {
@@ -52,7 +54,7 @@ impl ServerPaths {
     /// Returns true if glusterd has run here before. If it then does not answer, the user stopped
     /// it, and it must not be started implicitly.
     pub fn was_started(&self) -> bool {
-        self.state.join("glusterd.json").exists()
+        self.state.join("glusterd.json").exists() && !self.state.join(MIGRATION_MARKER).exists()
     }
 
     /// Returns true if a host name or address refers to this server.

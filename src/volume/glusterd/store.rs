@@ -22,6 +22,7 @@ use uuid::Uuid;
 
 pub(super) use export::export;
 
+use super::server_paths::MIGRATION_MARKER;
 use super::state::State;
 use crate::files::{self, stored};
 use crate::i18n::Message;
@@ -46,15 +47,19 @@ pub fn open(dir: &Path) -> io::Result<State> {
             eprintln!("{}", Message::new("gluster-store-set-aside").with("path", folder.display()));
             state
         }
-        // Saving is the commit point of the migration. Nothing is changed before it.
-        (_, true) => version1::read(dir).map_err(io::Error::other)?,
+        // Saving is the commit point of the migration. No old file is changed before it.
+        (_, true) => {
+            let state = version1::read(dir).map_err(io::Error::other)?;
+            replace(&dir.join(MIGRATION_MARKER), "")?;
+            state
+        }
         (None, false) => State { uuid: Uuid::new_v4(), ..State::default() },
     };
     save(dir, &state).map(|()| state)
 }
 
 /// Returns true if the folder holds a version 1 store that has not been migrated.
-pub(super) fn has_version1(dir: &Path) -> bool {
+fn has_version1(dir: &Path) -> bool {
     #[derive(Deserialize)]
     struct Header {
         format: Option<u64>,
