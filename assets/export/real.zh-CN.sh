@@ -15,7 +15,7 @@
 set -eu
 
 say() { printf '\n=== %s\n' "$*"; }
-fail() { printf 'real.sh：%s\n' "$*" >&2; exit 1; }
+fail() { printf 'real.sh: %s\n' "$*" >&2; exit 1; }
 
 [ "$(id -u)" = 0 ] || fail "需要 root：sudo bash $0"
 command -v apt-get >/dev/null || fail "只适用于 Debian 与 Ubuntu（这里没有 apt-get）"

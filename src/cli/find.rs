@@ -54,7 +54,7 @@ mod tests {
 
     /// An ambiguous query lists the candidates.
     #[test]
-    fn words_find_it() {
+    fn an_item_is_found_by_number_id_or_title() {
         let all = ["pool", "kill-brick", "kill-mount"];
         let named = |name: &&str| {
             let mut title = Text::default();
@@ -68,7 +68,7 @@ mod tests {
         );
         assert_eq!(
             found("kill"),
-            Err("which step is ‘kill’? There are 2 The 10 Lesson, 3 The 10 Lesson".into())
+            Err("‘kill’ does not identify one step; choose from 2 The 10 Lesson, 3 The 10 Lesson".into())
         );
     }
 }
