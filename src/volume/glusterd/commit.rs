@@ -137,6 +137,12 @@ impl Manager {
         if let (Change::ResetBrick { new: Some(reset), .. }, Some(volume)) = (&op.change, &new) {
             self.start_bricks(volume, |brick| brick.is(reset)).await;
         }
+        if let Change::AddReplicas { .. }
+        | Change::ReplaceBrick { .. }
+        | Change::ResetBrick { new: Some(_), .. } = &op.change
+        {
+            new.iter().for_each(|volume| self.heal_new_bricks(volume));
+        }
         task.into_iter().for_each(|task| self.run_task(&task));
         if all_running || !is_start || op.force {
             return Ok(());

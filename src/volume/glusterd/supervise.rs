@@ -15,6 +15,8 @@ use crate::volume::options::Settings;
 
 /// The delay before a dead brick is restarted under `terrarium.restart-bricks`.
 const RESTART_DELAY: Duration = Duration::from_secs(1);
+/// How many times, one second apart, the heal indices are checked after bricks have joined.
+const NEW_BRICK_CHECKS: usize = 60;
 
 impl Manager {
     /// Starts and stops processes after a volume has changed from `old` to `new`, and notifies its
@@ -98,6 +100,24 @@ impl Manager {
             if let Some(volume) = volume.filter(|_| manager.daemons.is_current(&key, &process)) {
                 manager.start_bricks(&volume, |brick| brick.path == *path).await;
                 manager.push_volume(name);
+            }
+        });
+    }
+
+    /// Watches the local heal indices for a while after bricks have joined a volume.
+    ///
+    /// The new brick's self-heal daemon repairs the root directory. That adds the root's children
+    /// to the indices of the other bricks, possibly after their daemons have finished crawling.
+    /// Those entries would otherwise wait for `cluster.heal-timeout`.
+    pub(super) fn heal_new_bricks(self: &Arc<Self>, volume: &Volume) {
+        let (manager, volume, own) = (self.clone(), volume.clone(), self.uuid());
+        tokio::spawn(async move {
+            for _ in 0..NEW_BRICK_CHECKS {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                let mut local = volume.bricks.iter().filter(|brick| brick.peer == own);
+                if local.any(|brick| disk::heal_count(brick).is_ok_and(|count| count > 0)) {
+                    manager.order_heal(&volume.name, false);
+                }
             }
         });
     }
