@@ -11,6 +11,8 @@ use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use tokio::net::TcpSocket;
+
 use super::change::DefragMode;
 use super::process::{Process, Spec};
 use super::server_paths::ServerPaths;
@@ -221,9 +223,21 @@ fn free_port(place: &ServerPaths) -> io::Result<u16> {
         .ok_or_else(|| io::Error::other(format!("no free port for a brick on {}", place.ip)))
 }
 
+/// Connects to a local port. Brick ports are in the kernel's range of source ports, so a plain
+/// connect can pick the same port, connect to itself and keep the brick from binding it.
+async fn probe(address: SocketAddr) -> io::Result<()> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    socket.set_reuseaddr(true)?;
+    socket.bind(SocketAddr::new(address.ip(), 0))?;
+    if socket.local_addr()? == address {
+        return Err(io::ErrorKind::AddrInUse.into());
+    }
+    socket.connect(address).await.map(drop)
+}
+
 async fn wait_until_listening(process: &Process, address: SocketAddr) -> io::Result<()> {
     let listens = async {
-        while tokio::net::TcpStream::connect(address).await.is_err() {
+        while probe(address).await.is_err() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
