@@ -120,7 +120,16 @@ impl Person {
     }
 
     fn offers(&self, id: &str) -> bool {
-        self.glass.offer() == Some(self.texts.get(id))
+        self.is_message(self.glass.offer(), id)
+    }
+
+    /// Returns true if the prompt's text is this message. After a long prompt, it is truncated.
+    fn is_message(&self, shown: Option<String>, id: &str) -> bool {
+        let message = self.texts.get(id);
+        shown.is_some_and(|shown| match shown.split_once('⋅') {
+            Some((start, _)) => !start.is_empty() && message.starts_with(start.trim_end()),
+            None => shown == message,
+        })
     }
 
     /// Returns true if the next step is offered.
@@ -189,8 +198,9 @@ impl Person {
         let waits = |question: &QuestionLine| {
             hears && matches!(question.outcome, Outcome::Open | Outcome::Otherwise(_))
         };
+        // Questions can have identical options, which then belong to the last one above them.
         match (
-            questions.iter().position(|question| waits(question) && self.glass.asks(question)),
+            questions.iter().rposition(|question| waits(question) && self.glass.asks(question)),
             offer,
         ) {
             (Some(question), offer) => Sees::Question(question, offer.is_some()),
@@ -198,8 +208,8 @@ impl Person {
             (None, Some(line)) if !self.is_over() => Sees::Command(line),
             (None, None)
                 if ["offer-mend", "offer-watch", "offer-wait", "offer-exercise"]
-                    .map(|id| Some(self.texts.get(id)))
-                    .contains(&self.glass.grey()) =>
+                    .iter()
+                    .any(|id| self.is_message(self.glass.grey(), id)) =>
             {
                 Sees::Stuck
             }
@@ -367,7 +377,10 @@ impl Person {
             self.glass
                 .types(&(text::fill(&to_type.line, &|name| kept.vars.get(name).cloned()) + "\r"));
         }
-        self.wait(|person| person.offers("offer-check"))
+        // A wrong prediction has to be corrected before the check is offered.
+        self.wait(|person| {
+            person.offers("offer-check") || person.is_message(person.glass.grey(), "offer-answer")
+        })
     }
 
     /// Runs a check. Returns true if the step passed.
