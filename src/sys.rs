@@ -30,7 +30,7 @@ pub fn open_at<P: ?Sized + NixPath>(
 /// The target of an extended-attribute call. A final symbolic link is not followed.
 #[derive(Debug, Clone, Copy)]
 pub enum Of<'a> {
-    /// An open file, which is the fastest.
+    /// An open file. This is the fastest kind of target.
     File(BorrowedFd<'a>),
     Name(BorrowedFd<'a>, &'a Path),
     Path(&'a Path),
@@ -64,7 +64,7 @@ impl Of<'_> {
 fn has_xattrat() -> bool {
     static KNOWN: std::sync::OnceLock<bool> = std::sync::OnceLock::new();
     *KNOWN.get_or_init(|| {
-        // SAFETY: asks for a length only.
+        // SAFETY: the call asks only for a length, so it writes to no buffer.
         let n = unsafe {
             libc::syscall(LISTXATTRAT, libc::AT_FDCWD, c"/".as_ptr(), 0, std::ptr::null::<u8>(), 0)
         };
@@ -94,7 +94,8 @@ fn args(value: *const u8, size: usize, flags: i32) -> XattrArgs {
     }
 }
 
-/// Calls `call` with a small buffer, and retries with the maximum size if that is too small.
+/// Runs the `call` closure with a small buffer, and retries with the maximum size if that buffer is
+/// too small.
 fn filled(first: usize, call: impl Fn(*mut u8, usize) -> Result<usize>) -> Result<Vec<u8>> {
     let mut buffer = vec![0_u8; first];
     loop {
@@ -109,7 +110,7 @@ fn filled(first: usize, call: impl Fn(*mut u8, usize) -> Result<usize>) -> Resul
     }
 }
 
-/// The value of an attribute.
+/// Returns the value of an extended attribute.
 pub fn get_xattr<K: ?Sized + NixPath>(of: Of<'_>, key: &K) -> Result<Vec<u8>> {
     let get = |key: *const c_char, b: *mut u8, n| {
         // SAFETY: the buffer has the given length, and the other pointers are C strings.
@@ -125,7 +126,7 @@ pub fn get_xattr<K: ?Sized + NixPath>(of: Of<'_>, key: &K) -> Result<Vec<u8>> {
     key.with_nix_path(|key| filled(256, |b, n| get(key.as_ptr(), b, n)))?
 }
 
-/// Sets an attribute; `flags` as setxattr(2).
+/// Sets an extended attribute. `flags` has the same meaning as in setxattr(2).
 pub fn set_xattr<K: ?Sized + NixPath>(of: Of<'_>, key: &K, value: &[u8], flags: i32) -> Result<()> {
     let (v, n) = (value.as_ptr(), value.len());
     let set = |key: &CStr| {
@@ -154,7 +155,7 @@ pub fn remove_xattr<K: ?Sized + NixPath>(of: Of<'_>, key: &K) -> Result<()> {
     key.with_nix_path(remove)?.map(drop)
 }
 
-/// The keys of all attributes.
+/// Returns the names of all extended attributes.
 pub fn list_xattrs(of: Of<'_>) -> Result<Vec<Vec<u8>>> {
     let names = filled(1024, |b, n| {
         of.call(
@@ -166,7 +167,7 @@ pub fn list_xattrs(of: Of<'_>) -> Result<Vec<Vec<u8>>> {
     Ok(names.split(|b| *b == 0).filter(|key| !key.is_empty()).map(<[u8]>::to_vec).collect())
 }
 
-/// pread(2) until `size` bytes or the end of the file.
+/// Calls pread(2) until it has read `size` bytes or reached the end of the file.
 pub fn read_at(file: impl AsFd, offset: u64, size: usize) -> Result<Vec<u8>> {
     let mut data: Vec<u8> = Vec::with_capacity(size);
     while data.len() < size {
@@ -188,7 +189,7 @@ pub fn read_at(file: impl AsFd, offset: u64, size: usize) -> Result<Vec<u8>> {
     Ok(data)
 }
 
-/// pwrite(2) of all bytes.
+/// Calls pwrite(2) until all bytes are written.
 pub fn write_at(file: impl AsFd, mut offset: u64, mut data: &[u8]) -> Result<()> {
     while !data.is_empty() {
         let n = pwrite(&file, data, libc::off_t::try_from(offset).map_err(|_| Errno::EINVAL)?)?;
@@ -201,7 +202,7 @@ pub fn write_at(file: impl AsFd, mut offset: u64, mut data: &[u8]) -> Result<()>
 /// Starts writing a range to disk without waiting (sync_file_range(2)). Errors are ignored.
 pub fn begin_sync(file: impl AsFd, offset: u64, size: usize) {
     let (at, n) = (offset as libc::off64_t, size as libc::off64_t);
-    // SAFETY: numbers only.
+    // SAFETY: the call takes no pointers.
     unsafe { libc::sync_file_range(file.as_fd().as_raw_fd(), at, n, libc::SYNC_FILE_RANGE_WRITE) };
 }
 
@@ -228,7 +229,7 @@ pub struct RawEntry<'a> {
     pub ino: u64,
     /// The offset of the next entry.
     pub cookie: u64,
-    /// `DT_…`.
+    /// The file type, as a `DT_…` constant.
     pub kind: u8,
 }
 
@@ -248,7 +249,7 @@ pub fn each_entry(
         )
     };
     let n = Errno::result(n)? as usize;
-    // SAFETY: plain bytes of the same buffer.
+    // SAFETY: the slice views the same buffer as plain bytes.
     let bytes = unsafe { std::slice::from_raw_parts(buffer.as_ptr().cast::<u8>(), n) };
     let mut at = 0;
     while let Some(head) = bytes.get(at..at + 19) {
@@ -268,11 +269,11 @@ pub struct Dirent {
     pub name: Vec<u8>,
     /// The offset of the next entry.
     pub cookie: u64,
-    /// `DT_…`.
+    /// The file type, as a `DT_…` constant.
     pub kind: u8,
 }
 
-/// The next entries of a directory, and whether they were the last.
+/// Returns the next entries of a directory, and whether the end was reached.
 pub fn entries(dir: impl AsFd, size: usize) -> Result<(Vec<Dirent>, bool)> {
     let mut found = Vec::new();
     let add = |e: RawEntry<'_>| {

@@ -86,7 +86,7 @@ fn own_folder() -> PathBuf {
     std::env::temp_dir().join(format!("terrarium-bench-{}", std::process::id()))
 }
 
-/// Runs a command without showing its output. Fails if the command does.
+/// Runs a command without showing its output. Returns an error if the command fails.
 fn run(program: &Path, args: &[&str]) -> Result<(), String> {
     let done = Command::new(program)
         .args(args)
@@ -186,7 +186,7 @@ fn crowd(tools: &Path) -> Result<(), String> {
     (0..CROWD).try_for_each(|n| run(&tools.join("lxc-stop"), &["-k", "-n", &format!("crowd{n}")]))
 }
 
-/// Measures the lower bound: new namespaces around `true`.
+/// Measures the lower bound: the time to run `true` in new namespaces.
 fn bare(rounds: u32) -> Result<(), String> {
     let unshare = Path::new("unshare");
     let bare = || {
@@ -214,7 +214,7 @@ fn bare(rounds: u32) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the directory of real LXC's commands, if they can be used.
+/// Returns the directory that contains the real LXC commands, if they can be used.
 fn real_lxc() -> Option<PathBuf> {
     let folders = std::env::split_paths(&std::env::var_os("PATH")?).collect::<Vec<_>>();
     let own = fs::canonicalize(common::TERRARIUM).ok();

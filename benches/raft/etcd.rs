@@ -12,7 +12,7 @@ use tokio::net::TcpStream;
 
 use super::{Store, Trio};
 
-/// Whether there is an `etcd` to run.
+/// Returns true if `etcd` is installed.
 pub fn is_installed() -> bool {
     Command::new("etcd")
         .arg("--version")
@@ -51,8 +51,8 @@ pub fn start() -> std::io::Result<Trio> {
     })
 }
 
-/// Calls `Maintenance.Status`. The member is the leader if its id (field 2 of the header, which is
-/// field 1) equals the leader's id (field 4).
+/// Calls `Maintenance.Status` and returns true if the member is the leader. Field 1 of the response
+/// is the header, whose field 2 is the member's id. Field 4 of the response is the leader's id.
 async fn leads(address: SocketAddr) -> std::io::Result<bool> {
     let mut etcd = Etcd::connect(address).await?;
     let status = etcd.call("/etcdserverpb.Maintenance/Status", &[]).await?;
@@ -113,12 +113,13 @@ const SETTINGS: u8 = 4;
 const PING: u8 = 6;
 const GOAWAY: u8 = 7;
 const WINDOW_UPDATE: u8 = 8;
-/// Flags: of SETTINGS and PING, of HEADERS, of DATA and HEADERS.
+/// Frame flags. `ACK` applies to SETTINGS and PING frames, `END_HEADERS` to HEADERS frames, and
+/// `END_STREAM` to DATA and HEADERS frames.
 const ACK: u8 = 1;
 const END_HEADERS: u8 = 4;
 const END_STREAM: u8 = 1;
 
-/// A connection to an etcd.
+/// A connection to an etcd node.
 pub struct Etcd {
     stream: TcpStream,
     next: u32,
@@ -209,7 +210,7 @@ fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// A field of bytes (protocol buffers, wire type 2), shorter than 128.
+/// Encodes a protocol buffer bytes field (wire type 2). The value must be shorter than 128 bytes.
 fn field(number: u8, value: &[u8]) -> Vec<u8> {
     let mut field = vec![number << 3 | 2, value.len() as u8];
     field.extend_from_slice(value);

@@ -1,10 +1,11 @@
-//! `cargo bench --bench raft` compares our nodes with etcd in one run on one machine, because only
-//! the ratios carry over to other machines.
+//! `cargo bench --bench raft` compares our nodes with etcd in one run on one machine. Only the
+//! ratios between the two systems apply to other machines.
 //!
-//! Each system has three nodes on loopback, with fsync and 100-byte values. N closed-loop clients,
-//! each with its own connection to the leader, write their own keys or read linearizably. The
-//! systems take turns, and the median of the rounds is shown. The same loop drives both, and only
-//! the protocol differs: RESP for our nodes, gRPC ([`etcd`]) for etcd.
+//! Each system has three nodes on loopback, with fsync and 100-byte values. There are N closed-loop
+//! clients, each with its own connection to the leader. A client either writes its own keys or
+//! makes linearizable reads. The systems take turns, and the median of the rounds is shown. The
+//! same loop drives both, and only the protocol differs: RESP for our nodes, gRPC ([`etcd`]) for
+//! etcd.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -54,7 +55,7 @@ enum Work {
     Failover,
 }
 
-/// A connection that does one operation after the other.
+/// A connection that runs one operation at a time.
 trait Store: Sized {
     async fn connect(address: SocketAddr) -> std::io::Result<Self>;
     async fn put(&mut self, key: &str, value: &[u8]) -> std::io::Result<()>;
@@ -79,7 +80,7 @@ impl Drop for Trio {
     }
 }
 
-/// One row: operations a second, of each round.
+/// One row of the table, with the operations per second that were measured in each round.
 struct Row {
     work: Work,
     clients: usize,
@@ -134,7 +135,8 @@ fn run(arguments: &Arguments) -> std::io::Result<Vec<Row>> {
     Ok(rows)
 }
 
-/// Kills the leader and retries a write on the other nodes. Returns 1 / the seconds until success.
+/// Kills the leader and retries a write on the other nodes. Returns the reciprocal of the number of
+/// seconds until the write succeeds.
 async fn fail_over<S: Store>(mut trio: Trio) -> std::io::Result<f64> {
     let mut leader = S::connect(trio.addresses[trio.leader]).await?;
     leader.put("key", b"before").await?;
@@ -212,7 +214,7 @@ fn key(client: usize, n: u64) -> String {
     format!("key-{client:04}-{n:04}")
 }
 
-/// Starts three processes and waits until one `leads`.
+/// Starts three processes and waits until the `leads` callback reports that one is the leader.
 fn start(
     command: impl Fn(usize, &Path) -> Command,
     addresses: [SocketAddr; 3],

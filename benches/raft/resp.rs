@@ -1,4 +1,4 @@
-//! Our own nodes, through their client port.
+//! Starts Terrarium's Raft nodes and talks to them through their client ports.
 
 use std::io::{Read, Write};
 use std::net::SocketAddr;
@@ -16,7 +16,7 @@ fn address(i: usize, port: u16) -> SocketAddr {
     SocketAddr::from(([127, 42, 7, i as u8 + 1], port))
 }
 
-/// Three nodes of the program.
+/// Starts three Terrarium nodes.
 pub fn start() -> std::io::Result<Trio> {
     let command = |i: usize, data: &std::path::Path| {
         let mut command = Command::new(TERRARIUM);

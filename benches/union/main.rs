@@ -1,10 +1,11 @@
-//! `cargo bench --bench union` compares the union with its peers on the same trees in one run.
+//! `cargo bench --bench union` compares the union with other file systems (its *peers*) on the same
+//! directory trees in one run.
 //!
 //! Each peer mounts an empty writable branch over a shared read-only branch. The plain directory
-//! (`native`) is a copy of that branch. Each *group* of rows gets a new mount, so a `first` row has
-//! cold mount caches while the underlying files are warm. Every round measures each group on all
-//! peers in random order, and the table shows the median. Ratios are relative to kernel overlayfs
-//! if it is available, and otherwise to the plain directory.
+//! (`native`) is a copy of that branch. Each *group* of rows gets a new mount, so in a row marked
+//! `first` the mount's caches are cold while the underlying files are in the page cache. Every
+//! round measures each group on all peers in random order, and the table shows the median. Ratios
+//! are relative to kernel overlayfs if it is available, and otherwise to the plain directory.
 //!
 //! The benchmark uses its own mount namespace and, for an ordinary user, a user namespace. A peer
 //! that is not installed or cannot run is skipped with a message.
@@ -87,7 +88,7 @@ fn run(args: &Args) -> Result<(), String> {
     if ours_failed { Err("our own mount failed".into()) } else { Ok(()) }
 }
 
-/// Returns the named items, or all items if none is named.
+/// Returns the named items, or all items if no names are given.
 fn chosen<T>(
     named: &[String],
     all: Vec<T>,

@@ -17,7 +17,7 @@ pub enum Peer {
     FuseOverlayfs,
     /// mergerfs; it has no whiteouts and no copy-up.
     Mergerfs,
-    /// Terrarium's.
+    /// Terrarium's union mount.
     Ours,
 }
 
@@ -25,7 +25,7 @@ pub enum Peer {
 pub struct Mounted {
     /// The mount point.
     pub at: PathBuf,
-    /// How long it took until it answered.
+    /// The time from starting the mount until it answered a request.
     pub seconds: f64,
     peer: Peer,
 }
@@ -36,11 +36,11 @@ const MERGERFS: &str = "cache.files=full,cache.readdir=true,cache.symlinks=true,
     category.create=ff,minfreespace=0";
 
 impl Peer {
-    /// All, in the table's order.
+    /// All peers, in the order of the table's columns.
     pub const ALL: [Peer; 5] =
         [Peer::Native, Peer::Overlayfs, Peer::FuseOverlayfs, Peer::Mergerfs, Peer::Ours];
 
-    /// Returns its name in the table and on the command line.
+    /// Returns the peer's name as used in the table and on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Peer::Native => "native",
@@ -51,8 +51,8 @@ impl Peer {
         }
     }
 
-    /// Mounts it with fresh directories in `place`, over the lower tree in `base`; waits until it
-    /// answers.
+    /// Mounts the peer over the lower tree in `base`, with new directories in `place`. Waits until
+    /// the mount answers requests.
     pub fn mount(self, base: &Path, place: &Path, udba: &str) -> Result<Mounted, String> {
         if self == Peer::Native {
             return Ok(Mounted { at: base.join("native"), seconds: 0.0, peer: self });
@@ -106,7 +106,7 @@ impl Peer {
     }
 }
 
-/// Whether we are root in a user namespace only.
+/// Returns true if this process is root only inside a user namespace.
 fn own_users() -> bool {
     !fs::read_to_string("/proc/self/uid_map").is_ok_and(|map| map.contains("4294967295"))
 }

@@ -1,4 +1,4 @@
-//! The rows: what is measured, in groups that share a fresh mount.
+//! The workloads. Each is one row of the table, and the rows of a group share a fresh mount.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{Read, Result, Seek, SeekFrom, Write};
@@ -24,15 +24,15 @@ pub struct On<'a> {
 
 /// Rows that are measured one after the other on one fresh mount.
 pub struct Group {
-    /// Its name on the command line.
+    /// The group's name on the command line.
     pub key: &'static str,
-    /// Its rows.
+    /// The names of the group's rows.
     pub rows: &'static [&'static str],
     /// The paths that must be in the page cache beforehand.
     pub warm: &'static [&'static str],
     /// Peers that do not support this workload.
     pub without: &'static [Peer],
-    /// Measures: seconds for each row.
+    /// Runs the workloads and returns the seconds for each row.
     pub run: fn(&On<'_>) -> Result<Vec<f64>>,
 }
 

@@ -18,13 +18,13 @@ pub struct Scale {
     pub flat: usize,
     /// Bytes of a big file.
     pub big: usize,
-    /// Small files made.
+    /// The number of small files to create.
     pub small: usize,
-    /// Files in the archive, of 15 KiB on average.
+    /// The number of files in the archive. Their average size is 15 KiB.
     pub archived: usize,
-    /// Files of 64 KiB copied up.
+    /// The number of 64 KiB files to copy up.
     pub copies: usize,
-    /// Lower files removed.
+    /// The number of files to remove from the lower branch.
     pub unlinks: usize,
 }
 
@@ -52,7 +52,8 @@ pub const QUICK: Scale = Scale {
     unlinks: 100,
 };
 
-/// Makes `lower`, its copy `native` and the archive `small.tar` in `base`.
+/// Creates three things in `base`: the tree `lower`, a copy of it called `native`, and the archive
+/// `small.tar`.
 pub fn make(base: &Path, scale: &Scale) -> Result<()> {
     let lower = base.join("lower");
     for d in 0..scale.dirs {
@@ -76,7 +77,7 @@ pub fn make(base: &Path, scale: &Scale) -> Result<()> {
     archive(base, scale)
 }
 
-/// The files that are to be removed.
+/// Creates the files that the unlink workload removes.
 fn make_gone(tree: &Path, scale: &Scale) -> Result<()> {
     fs::create_dir_all(tree.join("gone"))?;
     (0..scale.unlinks).try_for_each(|i| fs::write(tree.join(format!("gone/f{i}")), b"x"))

@@ -1,8 +1,8 @@
 //! `cargo bench --bench volume`: compares a replica 3 volume with GlusterFS on one machine.
 //!
 //! The benchmark runs in its own mount, PID, network and UTS namespaces, so it leaves nothing
-//! behind and does not touch an installed GlusterFS's files. Three peers run the same workloads in
-//! turn:
+//! behind and does not touch an installed GlusterFS's files. Three file systems (the *peers*) run
+//! the same workloads in turn:
 //!
 //! * **native**: a plain directory.
 //! * **glusterfs**, if it is installed: one glusterd and three bricks, with its state on tmpfs.
@@ -81,8 +81,8 @@ fn main() -> ExitCode {
     })
 }
 
-/// Runs the benchmark in its own namespaces. When their init process exits, the kernel kills the
-/// rest.
+/// Runs the benchmark in its own namespaces. When the init process of those namespaces exits, the
+/// kernel kills all other processes in them.
 fn enclose(parsed: &Args, args: &[OsString]) -> Result<ExitCode, String> {
     use nix::sched::{CloneFlags, unshare};
     let groups = ["create", "fsync", "stat", "ls", "read", "unlink", "big", "heal"];
@@ -110,7 +110,7 @@ fn spread(base: &Path) {
     const FS_TOPDIR_FL: libc::c_int = 0x0002_0000;
     let Ok(dir) = fs::File::open(base) else { return };
     let mut flags: libc::c_int = 0;
-    // SAFETY: both take a pointer to an int.
+    // SAFETY: both ioctls take a pointer to an int.
     unsafe {
         if libc::ioctl(dir.as_raw_fd(), libc::FS_IOC_GETFLAGS, &raw mut flags) == 0 {
             flags |= FS_TOPDIR_FL;
@@ -231,7 +231,7 @@ fn shed(place: &Path) {
     }
 }
 
-/// `…/glusterfs-0` → `glusterfs`.
+/// Returns the peer's name for its directory, such as `glusterfs` for `…/glusterfs-0`.
 fn peer_name(place: &Path) -> &str {
     place.file_name().and_then(|n| n.to_str()).and_then(|n| n.split('-').next()).unwrap_or_default()
 }

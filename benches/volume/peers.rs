@@ -14,7 +14,7 @@ use super::common::TERRARIUM;
 
 /// The address of the single GlusterFS host.
 const ADDRESS: &str = "10.79.0.1";
-/// The time allowed for anything to become ready.
+/// The timeout when waiting for a process or a mount to become ready.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A file system under test.
@@ -36,8 +36,8 @@ pub fn unmount(at: &Path) {
     let _ = nix::mount::umount2(at, nix::mount::MntFlags::MNT_DETACH);
 }
 
-/// Sets up private mounts, /proc, loopback with [`ADDRESS`], a host name, and tmpfs for the state
-/// that an installed GlusterFS keeps outside its bricks.
+/// Sets up private mounts, /proc, a host name, and the loopback interface with [`ADDRESS`]. Also
+/// mounts tmpfs where an installed GlusterFS keeps state outside its bricks.
 pub fn own_world(base: &Path) -> Result<(), String> {
     let failed = |doing: &'static str| move |e: nix::errno::Errno| format!("{doing}: {e}");
     let private = MsFlags::MS_REC | MsFlags::MS_PRIVATE;
@@ -83,7 +83,7 @@ fn until(what: &str, mut holds: impl FnMut() -> bool) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns true if a volume is mounted there.
+/// Returns true if a volume is mounted at this path.
 fn is_mounted(at: &Path) -> bool {
     let table = fs::read_to_string("/proc/self/mounts").unwrap_or_default();
     table.lines().any(|line| line.split(' ').nth(1) == at.to_str())
@@ -103,7 +103,7 @@ pub fn start(name: &str, place: &Path) -> Result<Box<dyn Peer>, String> {
     })
 }
 
-/// A directory on the same disk; "mounted" by a symbolic link.
+/// A plain directory on the same disk. A symbolic link takes the place of a mount.
 struct Native(PathBuf);
 
 impl Peer for Native {
@@ -129,7 +129,7 @@ impl Peer for Native {
     fn stop(&mut self) {}
 }
 
-/// GlusterFS itself.
+/// The real GlusterFS.
 struct Real {
     bricks: Vec<PathBuf>,
 }
@@ -191,7 +191,7 @@ impl Peer for Real {
     }
 }
 
-/// Terrarium's volume, started without glusterd, which is not on the data path.
+/// Terrarium's volume. It is started without glusterd, because glusterd is not on the data path.
 struct Ours {
     volume: Volume,
     file: PathBuf,

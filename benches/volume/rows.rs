@@ -170,7 +170,8 @@ fn big(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), Strin
     Ok(())
 }
 
-/// Times a heal, from restarting the third brick until no replica blames it, and checks its files.
+/// Times a heal, from the restart of the third brick until no replica blames that brick. Then
+/// checks the brick's files.
 fn heal(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), String> {
     if !bench.peer.kill_brick() {
         return Ok(());

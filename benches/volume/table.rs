@@ -56,7 +56,8 @@ impl Measured {
         }
     }
 
-    /// `{"row": {"native": 0.1, "glusterfs": 4.6, "ours": 0.8, "gain": 5.7}, …}`.
+    /// Prints the table as JSON: `{"row": {"native": 0.1, "glusterfs": 4.6, "ours": 0.8, "gain":
+    /// 5.7}, …}`.
     pub fn print_json(&self) {
         let mut all = serde_json::Map::new();
         for (row, (name, _)) in self.rows.iter().enumerate() {

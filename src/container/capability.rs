@@ -1,7 +1,7 @@
 //! Linux capabilities by name and number, for `lxc.cap.drop` and `lxc.cap.keep`.
 //!
-//! A container always has its own user namespace, so a capability that it keeps applies only to its
-//! own namespaces. See capabilities(7).
+//! A container always has its own user namespace, so the capabilities that it keeps apply only to
+//! the container's namespaces. See capabilities(7).
 
 /// The names in numerical order, without `CAP_`.
 const NAMES: &str = "\

@@ -72,7 +72,8 @@ fn read_at(
 
 /// Parses one line. `at` is its position, for error messages.
 pub(crate) fn entry_of(line: &str, at: String) -> Result<Entry, Malformed> {
-    // If the `=` after the key is missing, a later `=` in the value must not be taken for it.
+    // If the `=` after the key is missing, an `=` in the value must not be treated as the
+    // separator.
     let Some((key, value)) = line.split_once('=').filter(|(key, _)| !key.trim().contains(' '))
     else {
         return Err(Malformed { at, why: explain("container-not-key-value", line).to_string() });

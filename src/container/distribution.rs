@@ -1,10 +1,10 @@
 //! The distributions that the built-in images resemble.
 
-/// One built-in image. Its own files are in `assets/rootfs/NAME`.
+/// One built-in image. The files that are specific to it are in `assets/rootfs/NAME`.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Distribution {
     pub name: &'static str,
-    /// The names of the one release that the image resembles. The first is the usual one.
+    /// The names of the release that the image resembles. The first is the most common name.
     pub releases: &'static [&'static str],
     /// The commands of its package manager.
     pub package_tools: &'static [&'static str],

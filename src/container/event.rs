@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// Something that happened to a container. The event's `who` is `container:NAME`.
+/// Something that happened to a container. The event's `who` field is `container:NAME`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ContainerEvent {
@@ -53,7 +53,7 @@ pub struct Mounted {
     pub source: String,
     /// The actual file system type. A volume is `fuse.glusterfs`, whereas a brick is not.
     pub fstype: String,
-    /// Whether the container mounted this volume itself and its client process has ended.
+    /// True if the container mounted this volume itself and the volume's client process has ended.
     #[serde(default)]
     pub dead: bool,
 }

@@ -3,7 +3,8 @@
 //! A container needs a shell and its tools, a few files in `/etc`, mount points for `/proc`, `/sys`
 //! and `/dev`, and a program for PID 1. The tools come from a static BusyBox if the host has one,
 //! and otherwise from the host's own programs and their libraries. The text files are in
-//! `assets/rootfs`: `files/` for every image, overlaid by one directory for each distribution.
+//! `assets/rootfs`: every image gets those in `files/`, and each distribution has a directory that
+//! adds to or replaces them.
 //!
 //! Nothing is downloaded, so an image only resembles its distribution. [`Recipe::says`] explains
 //! that to the user.
@@ -27,8 +28,8 @@ pub enum Item {
     Program(String),
     /// A host file: (path on the host, path in the image).
     Copy(String, String),
-    /// The libraries of a host program, without the program, which is bind-mounted when the
-    /// container starts.
+    /// Only the libraries of a host program. The program itself is bind-mounted when the container
+    /// starts.
     Needs(String),
 }
 
@@ -70,8 +71,8 @@ pub struct Recipe {
     pub says: String,
 }
 
-/// The host programs that an image gets if there is no static BusyBox. It gets [`EXTRA`] in any
-/// case.
+/// The host programs that an image gets if the host has no static BusyBox. The image gets [`EXTRA`]
+/// whether or not the host has BusyBox.
 pub const TOOLS: &str = "\
     bash sh dash cat chgrp chmod chown clear cmp cp cut date dd df diff dirname basename du echo \
     env expr false find free getent grep groups gzip head hostname id install ip kill less ln ls \

@@ -16,7 +16,8 @@
 //! * [`runtime`] makes the system calls. All other modules are pure.
 //!
 //! The behaviour follows the manual pages of LXC 5. AppArmor, SELinux and seccomp profiles,
-//! checkpoints and block storage are not supported. `lxc-start` names each key that it ignores.
+//! checkpoints and block storage are not supported. `lxc-start` reports each config key that it
+//! ignores.
 
 pub(crate) mod capability;
 pub mod config;

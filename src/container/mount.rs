@@ -126,8 +126,8 @@ impl Flags {
     }
 }
 
-/// Parses an fstab line. `rootfs` is the path of the container's root, which the target may start
-/// with.
+/// Parses an fstab line. `rootfs` is the path of the container's root. The line's target may start
+/// with that path.
 pub fn parse(line: &str, rootfs: &str) -> Result<Mount, String> {
     let fields: Vec<String> = line.split_whitespace().map(unescaped).collect();
     let [source, target, fstype, rest @ ..] = fields.as_slice() else {

@@ -1,13 +1,14 @@
 //! The metadata of container images: an OCI layout, or the output of `docker save`.
 //!
 //! An image is a list of layers and a configuration that says what to run. Each layer is a tar
-//! archive that adds files or hides those of lower layers. It hides them with AUFS whiteouts
+//! archive that adds files or hides those of lower layers. A layer hides files with AUFS whiteouts
 //! (`.wh.NAME`, and `.wh..wh..opq` for a whole directory), so an unpacked layer can serve directly
 //! as a union branch, shared by all containers made from the image.
 //!
 //! An image is untrusted. This module verifies the digests of the metadata, and the runtime
-//! verifies those of the layers. Only the command, environment, working directory and user reach
-//! the container's config, each of them quoted. Signatures and encrypted layers are not supported.
+//! verifies those of the layers. Only the command, environment, working directory and user are
+//! written to the container's config, and each value is quoted. Signatures and encrypted layers are
+//! not supported.
 //!
 //! See the OCI image specification 1.1 (image-layout, manifest, config, layer).
 
@@ -39,13 +40,13 @@ pub(crate) struct Image {
 pub(crate) struct Layer {
     /// The path of the archive within the image.
     pub path: String,
-    /// The stated digest of the archive as it is stored.
+    /// The digest that the image declares for the archive as stored.
     pub digest: Option<String>,
-    /// The stated digest of the archive after decompression.
+    /// The digest that the image declares for the decompressed archive.
     pub diff_id: Option<String>,
 }
 
-/// What an image runs.
+/// The process that an image runs.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub(crate) struct Process {
@@ -178,7 +179,7 @@ fn blob(descriptor: &Descriptor) -> Result<String, Message> {
     }
 }
 
-/// Returns the digest that a file's name states: `blobs/sha256/HEX`, `HEX.json` or `HEX.tar`. The
+/// Returns the digest in a file name of the form `blobs/sha256/HEX`, `HEX.json` or `HEX.tar`. The
 /// directory in `HEX/layer.tar` is an arbitrary id, not a digest.
 fn digest_in(path: &str) -> Option<String> {
     let name = path.rsplit('/').next()?;
@@ -215,8 +216,8 @@ pub(crate) fn verify(path: &str, stated: Option<&str>, computed: &str) -> Result
 }
 
 impl Process {
-    /// Returns the config lines that run the process. An image that `has_init` boots that init, and
-    /// its command becomes only the default of `lxc-execute`.
+    /// Returns the config lines that run the process. If `has_init` is true, the container boots
+    /// the image's init, and the image's command is used only as the default for `lxc-execute`.
     pub fn config(&self, has_init: bool) -> Result<String, Message> {
         let mut lines = Vec::new();
         for entry in self.env.iter().flatten() {
@@ -248,7 +249,8 @@ impl Process {
         self.user.iter().flat_map(|user| user.split(':')).map(|id| id.parse().ok())
     }
 
-    /// Returns the image's user if it is given by name, which [`Process::config`] cannot apply.
+    /// Returns the image's user if it is given as a name. [`Process::config`] can apply only
+    /// numeric ids.
     pub fn named_user(&self) -> Option<&str> {
         let is_named = self.ids().next() == Some(None);
         self.user.as_deref().filter(|user| is_named && !["", "root", "root:root"].contains(user))

@@ -1,16 +1,17 @@
 //! The catalogue of packages that `apt`, `dnf`, `pacman` and `apk` know.
 //!
-//! A world has no package repository. A package is therefore defined by its commands, and it counts
-//! as installed exactly when they exist. A name that is not listed here is looked up on the host.
+//! A world has no package repository. A package is therefore defined by its commands, and it is
+//! considered installed if and only if those commands exist. A name that is not listed here is
+//! looked up on the host.
 
 /// Where the commands of a package come from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// This program implements them, on servers and in containers.
+    /// This program implements the commands, both on servers and in containers.
     BuiltIn,
-    /// This program implements them, but they work only on a server.
+    /// This program implements the commands, but they work only on a server.
     ServerOnly,
-    /// They are programs of the host.
+    /// The commands are programs from the host.
     Host,
     /// The package has no commands. It configures repositories or the kernel, which a world does
     /// not need.
@@ -19,7 +20,7 @@ pub(crate) enum Origin {
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Package {
-    /// Its names in the various distributions. A final `*` matches any suffix.
+    /// The package's names in the various distributions. A final `*` matches any suffix.
     names: &'static str,
     commands: &'static str,
     pub origin: Origin,

@@ -2,7 +2,7 @@
 //!
 //! They are sent as frames of the world's wire format over the monitor's Unix socket, one [`Reply`]
 //! for each [`Request`]. The monitor closes every connection when the container stops, so a command
-//! waits for that by reading to the end of the stream.
+//! can wait for the container to stop by reading to the end of the stream.
 
 use serde::{Deserialize, Serialize};
 
@@ -35,13 +35,14 @@ pub enum Reply {
     Status(Status),
     Done,
     Refused(String),
-    /// Grants a terminal. Its descriptor follows in a separate one-byte message.
+    /// Grants a terminal. The terminal's descriptor follows in a separate one-byte message.
     Terminal {
         number: usize,
         /// The most recent output that nobody has seen, typically the login prompt.
         backlog: Vec<u8>,
     },
-    /// The exit code of init. It is sent, unrequested, to the client that has the console.
+    /// The exit code of init. The monitor sends it without a request to the client that holds the
+    /// console.
     Ended(i32),
 }
 

@@ -31,7 +31,8 @@ pub struct Facts {
     pub devices: Vec<String>,
     /// Whether group 5 (`tty`) exists in this user namespace.
     pub tty_group: bool,
-    /// Whether the container has its own network namespace, which allows it its own `/sys`.
+    /// Whether the container has its own network namespace, which it needs in order to mount its
+    /// own `/sys`.
     pub own_network: bool,
     /// The path of this program. Images from the built-in templates use it for mount helpers and
     /// package managers.
@@ -46,11 +47,12 @@ pub struct Plan {
     pub steps: Vec<Step>,
 }
 
-/// The device nodes that a container gets if the world has them. It cannot create others.
+/// The device nodes that a container gets if the world has them. A container cannot create other
+/// device nodes.
 pub const DEVICES: &[&str] = &["null", "zero", "full", "random", "urandom", "tty", "fuse"];
 
-/// The hidden parts of `/proc` and `/sys`. Files are covered by `/dev/null`, directories by an
-/// empty one.
+/// The hidden parts of `/proc` and `/sys`. Files are covered by `/dev/null`, and directories by an
+/// empty directory.
 const MASKED_FILES: &[&str] =
     &["/proc/kcore", "/proc/keys", "/proc/timer_list", "/proc/latency_stats", "/proc/sched_debug"];
 const MASKED_DIRS: &[&str] = &["/proc/acpi", "/proc/scsi", "/sys/firmware"];

@@ -39,8 +39,8 @@ const UNSUPPORTED: &str = "\
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Spec {
     pub name: String,
-    /// The root directory, whatever is mounted there. For a layered root it is the writable layer,
-    /// until the runtime replaces it with the mount point.
+    /// The path of the root directory, regardless of what is mounted there. For a layered root,
+    /// this is the writable layer until the runtime replaces it with the mount point.
     pub rootfs: String,
     /// The layers of an `overlay:` or `aufs:` root.
     pub layers: Option<Layers>,
@@ -61,7 +61,8 @@ pub struct Spec {
     pub init_cwd: String,
     /// The user and group id of PID 1.
     pub init_ids: (u32, u32),
-    /// The variables of `lxc.environment`. One without a value is inherited from `lxc-start`.
+    /// The variables of `lxc.environment`. A variable without a value is inherited from
+    /// `lxc-start`.
     pub environment: Vec<(String, Option<String>)>,
     /// The number of terminals `/dev/tty1`, `/dev/tty2` and so on.
     pub ttys: usize,
@@ -77,7 +78,8 @@ pub struct Spec {
     pub cap_keep: Option<u64>,
     /// The cgroup limits of either version: a control file such as `memory.max`, and its value.
     pub cgroup: Vec<(String, String)>,
-    /// The resource limits: a name such as `nofile`, soft and hard limit. `None` is unlimited.
+    /// The resource limits. Each has a name such as `nofile`, a soft limit and a hard limit. `None`
+    /// means unlimited.
     pub prlimits: Vec<(String, Option<u64>, Option<u64>)>,
     /// The hooks: kind and command line.
     pub hooks: Vec<(String, String)>,
@@ -155,7 +157,8 @@ impl Spec {
         self.cap_drop | self.cap_keep.map_or(0, |kept| !kept)
     }
 
-    /// Applies an entry whose key has lost its `lxc.` prefix. Returns false if it is ignored.
+    /// Applies an entry whose key is given without the `lxc.` prefix. Returns false if the entry is
+    /// ignored.
     fn apply(&mut self, key: &str, value: &str) -> Result<bool, Message> {
         match key {
             "rootfs.path" => (self.rootfs, self.layers) = parse_rootfs(value)?,
@@ -198,7 +201,7 @@ impl Spec {
         Ok(true)
     }
 
-    /// Applies a key whose last part is a free name, such as `prlimit.nofile`.
+    /// Applies a key whose last part is an arbitrary name, such as `prlimit.nofile`.
     fn apply_family(&mut self, key: &str, value: &str) -> Result<bool, Message> {
         match key.split_once('.').unwrap_or((key, "")) {
             // A container has a fixed set of devices, so device rules have nothing to restrict.
@@ -220,8 +223,9 @@ impl Spec {
     }
 }
 
-/// Applies a network entry. Old configs do not number their interfaces: each `lxc.network.type`
-/// starts a new one, and `unnumbered` counts them.
+/// Applies a network entry. Old configs do not number their interfaces. In such a config, each
+/// `lxc.network.type` starts a new interface, and the `unnumbered` argument counts these
+/// interfaces.
 fn apply_network(
     interfaces: &mut BTreeMap<u32, Net>,
     unnumbered: &mut u32,
@@ -237,7 +241,8 @@ fn apply_network(
         (number(index)?, key)
     };
     let net = interfaces.entry(index).or_default();
-    // An address may be followed by its broadcast address, which is always derived instead.
+    // An address may be followed by its broadcast address. Ignore it, because the broadcast address
+    // is always computed.
     let address = value.split_whitespace().next().unwrap_or_default();
     match key {
         "type" if ["empty", "none", "veth"].contains(&value) => net.kind = value.into(),

@@ -33,7 +33,7 @@ const EXPIRE_ONLY: u32 = 1;
 pub struct Mount<'a> {
     /// The source shown in the mount table, such as `none` or `server1:/gv0`.
     pub source: &'a OsStr,
-    /// `fuse.aufs`.
+    /// The file system type, such as `fuse.aufs`.
     pub kind: &'a str,
     /// Mount flags such as `MS_RDONLY`.
     pub flags: libc::c_ulong,
@@ -171,7 +171,7 @@ fn unescape(word: &str) -> Vec<u8> {
 }
 
 /// Raises the mount's read-ahead from FUSE's limit of 128 KiB to 1 MiB, which more than halves the
-/// time to read a large file. This needs the host's root, and otherwise has no effect.
+/// time to read a large file. This has no effect unless the process is root on the host.
 pub fn read_ahead(target: &Path) {
     if let Some(device) = device_of(target) {
         let (major, minor) = (libc::major(device), libc::minor(device));
@@ -200,7 +200,8 @@ pub fn file_type(mode: u32) -> FileType {
     }
 }
 
-/// A time from seconds since the epoch, possibly negative, and nanoseconds after that second.
+/// Returns the time for a number of seconds since the epoch, which may be negative, plus a number
+/// of nanoseconds.
 pub fn system_time(seconds: i64, nanos: u32) -> SystemTime {
     let whole = Duration::from_secs(seconds.unsigned_abs());
     let base =

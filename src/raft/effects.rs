@@ -79,10 +79,10 @@ impl Persist {
     }
 }
 
-/// Identifies a pending read. The caller chooses it, and it is returned in [`Effects::readable`].
+/// Identifies a pending read. The caller chooses the id, and gets it back in [`Effects::readable`].
 pub type ReadId = u64;
 
-/// The output of one step. The module documentation gives the order in which to carry it out.
+/// The output of one step. The module documentation gives the order in which to handle the fields.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Effects {
     pub replicate: Vec<Outgoing>,

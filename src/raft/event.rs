@@ -39,14 +39,15 @@ pub enum RaftEvent {
     Booted {
         term: Term,
         voted_for: Option<NodeName>,
-        /// lastApplied and commitIndex at start (a snapshot's), usually 0.
+        /// The values of lastApplied and commitIndex at startup: the snapshot's index, or 0 if
+        /// there is no snapshot.
         applied: Index,
         /// The tail of the log from disk, at most [`TAIL`] entries.
         log: Vec<EntryView>,
         /// All nodes of the cluster, this one included, in order.
         nodes: Vec<NodeName>,
     },
-    /// Its role, term, vote or known leader changed.
+    /// The node's role, term, vote or known leader changed.
     State {
         term: Term,
         role: Role,
@@ -56,7 +57,7 @@ pub enum RaftEvent {
         /// `voted` or `split`.
         why: String,
     },
-    /// It granted or refused a vote (§5.2, §5.4.1).
+    /// The node granted or refused a vote (§5.2, §5.4.1).
     Vote {
         term: Term,
         candidate: NodeName,
@@ -67,7 +68,8 @@ pub enum RaftEvent {
     },
     /// A candidate counted a vote.
     Votes {
-        /// The nodes whose votes it has received in this term, starting with itself.
+        /// The nodes that have voted for the candidate in this term, starting with the candidate
+        /// itself.
         from: Vec<NodeName>,
     },
     /// A follower or candidate reset its election timer.
@@ -75,15 +77,16 @@ pub enum RaftEvent {
         /// Time until the election timeout, in wall-clock microseconds at the current speed.
         timeout_us: u64,
     },
-    /// Entries were appended to its log and are durable.
+    /// Entries were appended to the node's log and are durable.
     Appended {
         /// The new entries in order. For a large batch, only the last [`TAIL`] entries.
         entries: Vec<EntryView>,
     },
-    /// Entries from this index on were removed: they conflicted with the leader's (§5.3).
+    /// Entries from this index on were removed, because they conflicted with the leader's log
+    /// (§5.3).
     Truncated { from: Index },
-    /// It rejected an AppendEntries because its log has no entry that matches prevLogIndex and
-    /// prevLogTerm (§5.3). The leader can retry at `hint`.
+    /// The node rejected an AppendEntries because its log has no entry that matches prevLogIndex
+    /// and prevLogTerm (§5.3). The leader can retry at the index `hint`.
     Refused { leader: NodeName, prev_index: Index, hint: Index },
     /// commitIndex increased.
     Committed { index: Index },
@@ -91,7 +94,7 @@ pub enum RaftEvent {
     Applied { index: Index },
     /// A leader's view of a follower changed (nextIndex and matchIndex of Figure 2).
     Progress { peer: NodeName, next: Index, matched: Index },
-    /// A snapshot replaced the log up to here (§7).
+    /// A snapshot replaced the log up to this index (§7).
     Snapshot { index: Index, term: Term },
     /// This node received a client request.
     Asked { request: String, text: String, forwarded_to: Option<NodeName> },

@@ -51,17 +51,18 @@ impl Log {
         self.base
     }
 
-    /// Index of the first entry, or where it would be.
+    /// Returns the index of the first entry. For an empty log, this is the index of the next entry
+    /// to be appended.
     pub fn first_index(&self) -> Index {
         self.base.0 + 1
     }
 
-    /// Index of the last entry, or of the snapshot.
+    /// Returns the index of the last entry, or the snapshot's last index if the log is empty.
     pub fn last_index(&self) -> Index {
         self.base.0 + self.entries.len() as Index
     }
 
-    /// Term of the last entry, or of the snapshot.
+    /// Returns the term of the last entry, or the snapshot's last term if the log is empty.
     pub fn last_term(&self) -> Term {
         self.entries.back().map_or(self.base.1, |e| e.term)
     }

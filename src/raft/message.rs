@@ -1,12 +1,12 @@
 //! The messages between nodes, and the contents of the log.
 //!
-//! [`Rpc`] has the two calls of Figure 2 and the call of Figure 13, each with its reply, under the
-//! paper's field names. An RPC is two one-way messages, and either can be lost, delayed, duplicated
-//! or reordered. A reply therefore identifies its request by the match index or the rejected
-//! prevLogIndex.
+//! [`Rpc`] has the two calls of Figure 2 and the call of Figure 13, each with its reply. The fields
+//! have the same names as in the paper. An RPC is two one-way messages, and either can be lost,
+//! delayed, duplicated or reordered. A reply therefore identifies its request by the match index or
+//! the rejected prevLogIndex.
 //!
 //! [`Message`] adds request forwarding. In §8, a follower rejects a request and names the leader.
-//! Here it sends a [`Message::Forward`] instead, so a client may connect to any node.
+//! Here the follower sends a [`Message::Forward`] instead, so a client may connect to any node.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -16,8 +16,8 @@ use super::kv::{Command, Reply, Write};
 
 /// Identifies a client session, which is one connection to one node. An id is never reused.
 ///
-/// The upper 8 bits are the node's number, the next 24 bits are its start count, and the lower 32
-/// bits count its connections. Displayed as `c7`.
+/// The upper 8 bits are the node's number, the next 24 bits count how often the node has started,
+/// and the lower 32 bits count the node's connections. Displayed as `c7`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ClientId(pub u64);
 
@@ -52,7 +52,8 @@ impl std::fmt::Display for RequestId {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Request {
     pub id: RequestId,
-    /// The client has the replies to all lower serial numbers, so the state machine may drop them.
+    /// The client has received the replies to all serial numbers below this one, so the state
+    /// machine may drop those replies.
     pub settled: u64,
     pub command: Write,
 }
@@ -60,7 +61,7 @@ pub struct Request {
 /// The content of a log entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Payload {
-    /// A new leader's first entry, so that it learns what is committed (§8).
+    /// A new leader's first entry. Committing it shows the leader which entries are committed (§8).
     Noop,
     Request(Request),
 }
@@ -83,7 +84,7 @@ impl Entry {
         EntryView { index: self.index, term: self.term, text }
     }
 
-    /// Its approximate size in bytes, for bounding a message.
+    /// Returns the approximate size in bytes, which is used to limit the size of a message.
     pub fn size(&self) -> usize {
         match &self.payload {
             Payload::Noop => 16,
@@ -143,7 +144,8 @@ pub enum Rpc {
 /// The result of an `AppendEntries`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum AppendOutcome {
-    /// The logs agree up to this index (prevLogIndex and the entries of the message).
+    /// The logs agree up to this index, which is prevLogIndex plus the number of entries in the
+    /// message.
     Matched(Index),
     /// There was no entry at prevLogIndex with prevLogTerm.
     Refused {
@@ -172,7 +174,8 @@ impl Rpc {
 /// A request that a client sent to its node, and that the node passes to the leader.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ClientRequest {
-    /// Its serial number is one higher than that of the client's previous request.
+    /// The request's id. Its serial number is one higher than that of the client's previous
+    /// request.
     pub id: RequestId,
     pub settled: u64,
     pub command: Command,

@@ -14,7 +14,8 @@ use std::collections::VecDeque;
 
 use super::event::Index;
 
-/// The maximum number of unanswered AppendEntries with entries, per follower.
+/// The maximum number of unanswered AppendEntries per follower. Only messages that carry entries
+/// are counted.
 pub const IN_FLIGHT: usize = 4;
 
 /// How the leader sends entries to a follower.
@@ -22,9 +23,10 @@ pub const IN_FLIGHT: usize = 4;
 pub enum Mode {
     /// One message at a time. `asked` is true while that message is unanswered.
     Probe { asked: bool },
-    /// Pipelined messages, with the last index of each unanswered one.
+    /// Messages are pipelined. The queue holds the last index of each unanswered message.
     Replicate(VecDeque<Index>),
-    /// Chunks of the snapshot that ends at `index`; the follower has `received` bytes.
+    /// The leader is sending the snapshot that ends at `index`. The `received` field is the number
+    /// of bytes that the follower has so far.
     Snapshot { index: Index, received: u64 },
 }
 
@@ -36,7 +38,7 @@ pub struct Progress {
     /// "Index of highest log entry known to be replicated on server" (Figure 2).
     pub match_index: Index,
     pub mode: Mode,
-    /// The latest heartbeat round that it has answered in this term.
+    /// The latest heartbeat round that the follower has answered in this term.
     pub round: u64,
 }
 
@@ -60,7 +62,7 @@ impl Progress {
         }
     }
 
-    /// A message with entries up to `last` was sent.
+    /// Records that a message with entries up to the index `last` was sent.
     pub fn sent(&mut self, last: Index) {
         match &mut self.mode {
             Mode::Probe { asked } => *asked = true,
@@ -79,8 +81,8 @@ impl Progress {
         }
     }
 
-    /// The follower's log agrees up to `index`: "update nextIndex and matchIndex for follower"
-    /// (Figure 2).
+    /// Records that the follower's log agrees up to `index`: "update nextIndex and matchIndex for
+    /// follower" (Figure 2).
     pub fn matched(&mut self, index: Index) {
         self.match_index = self.match_index.max(index);
         self.next_index = self.next_index.max(self.match_index + 1);

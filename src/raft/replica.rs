@@ -5,7 +5,7 @@
 //! [`Message::Forward`]. The client gets its reply when this replica applies the entry or receives
 //! the leader's [`Message::ForwardReply`], whichever happens first. If the leader changes or does
 //! not reply, the request is sent again with the same id. The state machine's session table ensures
-//! that it is applied only once.
+//! that the request is applied only once.
 //!
 //! Every request gets a reply. After the timeout set with [`Replica::set_client_timeout`], the
 //! client gets an error. For a write that may already be in a log, the error says that the write
@@ -13,8 +13,8 @@
 //!
 //! The replica handles the `apply` and `readable` effects itself and puts the results into `answer`
 //! and `send`, so its driver deals only with the disk, the network and the clients. This keeps the
-//! order of [`super::effects`]: the results are part of the same value, and the driver releases
-//! them only after it has persisted.
+//! order of [`super::effects`]: the results are part of the same `Effects` value, and the driver
+//! sends them only after it has written `persist` to disk.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -29,7 +29,7 @@ use super::node::{ELECTION_TIMEOUT, Node, NotLeader};
 const RETRY: u64 = *ELECTION_TIMEOUT.end();
 /// The default client timeout in ticks: ten times the longest election timeout.
 const CLIENT_TIMEOUT: u64 = 10 * RETRY;
-/// A snapshot is taken at every multiple of this index.
+/// A snapshot is taken whenever the applied index is a multiple of this number.
 const SNAPSHOT_EVERY: Index = 16_384;
 /// A snapshot replaces the log only after this many further entries have been applied, so that a
 /// follower that is slightly behind can still catch up from the log.
@@ -42,10 +42,10 @@ const MESSAGE_BYTES: usize = 8 << 20;
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Waiting {
     request: ClientRequest,
-    /// The tick at which it arrived, and the tick at which it was last sent.
+    /// The tick at which the request arrived, and the tick at which it was last sent.
     since: u64,
     sent: u64,
-    /// The leader that it was last sent to, and that leader's term.
+    /// The leader that the request was last sent to, and that leader's term.
     to: Option<(NodeName, Term)>,
 }
 
@@ -62,7 +62,8 @@ pub struct Replica {
     /// On the leader: the reads that are waiting for confirmation of its leadership.
     reads: HashMap<ReadId, (NodeName, RequestId, Command)>,
     next_read: ReadId,
-    /// The snapshot that will replace the log later, and the one that replaces it in this step.
+    /// `taken` is the snapshot that will replace the log later. `due` is the snapshot that replaces
+    /// the log in this step.
     taken: Option<Snapshot>,
     due: Option<Snapshot>,
     snapshots: (Index, Index),
@@ -102,8 +103,9 @@ impl Replica {
         self.client_timeout = ticks;
     }
 
-    /// Takes a snapshot at every multiple of `every`, and compacts the log `lag` entries later.
-    /// `lag` must be less than `every`. Nodes with different settings compact at different indexes.
+    /// Takes a snapshot whenever the applied index is a multiple of `every`, and compacts the log
+    /// `lag` entries later. `lag` must be less than `every`. Nodes with different settings compact
+    /// at different indexes.
     pub fn set_snapshots(&mut self, every: Index, lag: Index) {
         assert!((1..every).contains(&lag), "a snapshot replaces the log before the next is taken");
         self.snapshots = (every, lag);
@@ -209,9 +211,9 @@ impl Replica {
         }
     }
 
-    /// On the leader, appends the writes and starts the reads that came from node `from`, which may
-    /// be this node. Any other node drops them: the sender resends them when it learns of the new
-    /// leader.
+    /// Appends the writes and starts the reads that came from the node `from`, which may be this
+    /// node. If this node is not the leader, it drops the requests. The sender resends them when it
+    /// learns of the new leader.
     fn handle_as_leader(
         &mut self,
         from: &str,
@@ -245,7 +247,7 @@ impl Replica {
     }
 
     /// Returns the payload to append for a write. Returns `None` if the write is already in this
-    /// leader's log, or if it was already applied, in which case the stored reply is sent.
+    /// leader's log or was already applied. If it was already applied, also sends the stored reply.
     fn admit(&mut self, from: &str, request: Request, effects: &mut Effects) -> Option<Payload> {
         if let Some(reply) = self.machine.reply_of(request.id).cloned() {
             self.deliver(from, vec![(request.id, reply)], effects);
@@ -384,7 +386,8 @@ impl Replica {
     }
 }
 
-/// Splits items into messages of bounded size. Items that belong `together` are never split.
+/// Splits items into messages of bounded size. Adjacent items for which `together` returns true
+/// stay in the same message.
 fn chunks<T>(
     items: Vec<T>,
     size: impl Fn(&T) -> usize,

@@ -25,7 +25,7 @@ pub(super) fn keep_times<B: Branch>(at: &BranchDir<B>, kept: &Stat) {
     let _ = at.member.branch.change(At::Dir(&at.dir), &change);
 }
 
-/// Gives a new copy the owner and mode of its source. With `full`, it also copies extended
+/// Gives a new copy the owner and mode of its source. If `full` is true, also copies extended
 /// attributes, ACLs and times. A directory that is created on a lower branch does not need those.
 pub(super) fn copy_attributes<B: Branch>(
     from: &Member<B>,
@@ -76,8 +76,8 @@ fn copy_xattrs<B: Branch>(
     Ok(())
 }
 
-/// Returns true if a copy-up may omit an extended attribute that could not be set. That applies if
-/// the branch has a matching `+icex…`, or if only the host's root may set the attribute.
+/// Returns true if a copy-up may omit an extended attribute that could not be set. This is allowed
+/// if the branch has a matching `+icex…` option, or if only the host's root may set the attribute.
 fn is_ignored<B: Branch>(to: &Member<B>, name: &OsStr, error: Errno) -> bool {
     let bytes = name.as_encoded_bytes();
     match error {

@@ -2,8 +2,8 @@
 //!
 //! The core uses only the [`Branch`] trait, so the same code runs on real directories
 //! (`mount::disk_branch`) and on test branches that inject failures. A directory is identified by a
-//! handle instead of a path. The handle stays valid when an ancestor is renamed, and no symbolic
-//! link can lead out of the branch.
+//! handle instead of a path. The handle stays valid when an ancestor is renamed, and ensures that
+//! no symbolic link can lead out of the branch.
 //!
 //! A [`Branch`] is a plain directory and knows nothing about whiteouts, permissions or merging. A
 //! [`Member`] is a branch together with its position and permission in a union.
@@ -32,7 +32,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// From the type bits of a mode (`st_mode`).
+    /// Returns the file type that the type bits of a mode (`st_mode`) specify.
     pub fn of_mode(mode: u32) -> Kind {
         match mode & 0o170_000 {
             0o040_000 => Kind::Dir,
@@ -101,10 +101,10 @@ pub struct Entry<'a> {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum SetTime {
-    /// Leave it (`UTIME_OMIT`).
+    /// Leaves the time unchanged (`UTIME_OMIT`).
     #[default]
     Keep,
-    /// The present (`UTIME_NOW`).
+    /// Sets the current time (`UTIME_NOW`).
     Now,
     At(Time),
 }
@@ -137,7 +137,7 @@ pub struct Space {
 }
 
 impl Space {
-    /// Free bytes as the policies count them: available blocks times their size.
+    /// Returns the free bytes that the policies use: the available blocks times the block size.
     pub fn free_bytes(&self) -> u64 {
         self.bavail.saturating_mul(self.bsize)
     }
@@ -147,7 +147,7 @@ impl Space {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Replace {
     Yes,
-    /// Fails with `EEXIST` when it exists.
+    /// Fails with `EEXIST` if the new name exists.
     No,
 }
 
@@ -223,10 +223,10 @@ pub trait Branch: Send + Sync + 'static {
     fn change(&self, at: At<'_, Self>, change: &Change) -> Result<()>;
     fn xattr(&self, at: At<'_, Self>, name: &OsStr) -> Result<Vec<u8>>;
     fn xattrs(&self, at: At<'_, Self>) -> Result<Vec<OsString>>;
-    /// Sets an extended attribute; `flags` as `setxattr(2)`: 0, 1 (create), 2 (replace).
+    /// Sets an extended attribute. `flags` is 0, 1 (create) or 2 (replace), as in `setxattr(2)`.
     fn set_xattr(&self, at: At<'_, Self>, name: &OsStr, value: &[u8], flags: i32) -> Result<()>;
     fn remove_xattr(&self, at: At<'_, Self>, name: &OsStr) -> Result<()>;
-    /// Copies the first `size` bytes of `from` into the empty `to`; holes stay holes.
+    /// Copies the first `size` bytes of the file `from` into the empty file `to`, preserving holes.
     fn copy(from: &Self::File, to: &Self::File, size: u64) -> Result<()>;
     /// Reads at an offset. The read is short only at the end of the file.
     fn read(file: &Self::File, buffer: &mut [u8], offset: u64) -> Result<usize>;
@@ -250,7 +250,7 @@ pub struct Member<B: Branch> {
     pub index: AtomicUsize,
     /// The permission, encoded with [`Permission::pack`].
     pub permission: AtomicU32,
-    /// Whether its file system was read-only when the branch was added.
+    /// Whether the branch's file system was read-only when the branch was added.
     pub fs_read_only: bool,
 }
 
@@ -289,5 +289,5 @@ impl<B: Branch> Clone for BranchDir<B> {
     }
 }
 
-/// The directories merged into one, topmost first.
+/// The branch directories that are merged into one union directory, topmost first.
 pub type BranchDirs<B> = Arc<[BranchDir<B>]>;

@@ -80,8 +80,8 @@ impl<B: Branch> Union<B> {
         Ok(())
     }
 
-    /// Applies one option. At mount (`fresh`), it is an error to add a directory that is already a
-    /// branch, or to remove one that is not. At remount, both are ignored.
+    /// Applies one option. At mount time (`fresh` is true), it is an error to add a directory that
+    /// is already a branch, or to remove one that is not. At remount, both are ignored.
     pub fn apply(&self, opt: &Opt, open: &Opener<'_, B>, fresh: bool) -> Outcome {
         // Cached data may be invalid for the new branches.
         self.changed_directly();
@@ -187,8 +187,8 @@ impl<B: Branch> Union<B> {
         Ok(true)
     }
 
-    /// Returns a branch that is the same directory as the candidate, contains it or is inside it.
-    /// The branch `/` contains every other branch, and is handled by [`mask_nested`].
+    /// Returns a branch that overlaps the candidate: it is the same directory, an ancestor or a
+    /// descendant. The branch `/` contains every other branch, and is handled by [`mask_nested`].
     fn clash<'m>(
         &self,
         candidate: &Candidate<B>,
@@ -343,7 +343,7 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// The branches as listings show them.
+    /// Returns the branches in the form that listings show.
     pub fn branch_infos(&self) -> Vec<BranchInfo> {
         let info = |m: &Arc<Member<B>>| {
             let free = m.branch.space().unwrap_or_default().free_bytes();
@@ -363,8 +363,8 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Lets `/` be a read-only branch although it contains the others, by making them appear empty in
-/// it. Otherwise their files would be in the union under two paths.
+/// Allows `/` to be a read-only branch although it contains the other branches, by making their
+/// directories appear empty in `/`. Otherwise their files would be in the union under two paths.
 fn mask_nested<B: Branch>(
     new: &Candidate<B>,
     permission: Permission,

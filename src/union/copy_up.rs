@@ -30,7 +30,8 @@ use super::{Changes, Union, reserved_names};
 struct Copying<B: Branch> {
     top: Arc<Member<B>>,
     from: Located<B>,
-    /// The final name of the copy: the source's name or, for a pseudo-link, one of its names.
+    /// The final name of the copy. This is the source's name or, for a pseudo-link, one of the
+    /// source's names.
     name: (Arc<Node<B>>, OsString),
     /// The branch directory that receives the copy.
     at: BranchDir<B>,
@@ -59,8 +60,9 @@ impl<B: Branch> Union<B> {
         self.copy_until(node, size, self.settings().copy_up, Member::writable)
     }
 
-    /// Copies an object that is being opened to the nearest writable branch above it, if its branch
-    /// has `+coo_reg`, `+coo_all` or `+moo`. Does nothing if there is no such writable branch.
+    /// Copies an object up when it is opened, if its branch has `+coo_reg`, `+coo_all` or `+moo`.
+    /// The copy goes to the nearest writable branch above the object. Does nothing if there is no
+    /// such branch.
     pub(crate) fn copy_on_open(&self, node: &Arc<Node<B>>) -> Result<()> {
         let top = node.state.read().top.clone();
         let mode = top.permission().copy_on_open;
@@ -81,14 +83,16 @@ impl<B: Branch> Union<B> {
         if top.branch.stat(At::Name(&dir, &name)).is_ok_and(|now| now.key == stat.key) {
             top.branch.unlink(&dir, &name)?;
             if stat.nlink == 1 {
-                // The branch can reuse the key, but its computed number now belongs to the copy.
+                // The branch can reuse the source's key for a new file, but the union inode number
+                // computed from that key now belongs to the copy.
                 self.table.lock().exception(stat.key);
             }
         }
         Ok(())
     }
 
-    /// Copies an object up, one thread at a time, until `done` accepts the branch that serves it.
+    /// Copies an object up until `done` returns true for the branch that serves the object. Only
+    /// one thread copies an object at a time.
     fn copy_until(
         &self,
         node: &Arc<Node<B>>,
@@ -188,7 +192,7 @@ impl<B: Branch> Union<B> {
             return Ok(());
         }
         if top.index() < target.index() {
-            // It is a pseudo-link whose copy is on a higher branch. Never copy downwards.
+            // The object is a pseudo-link whose copy is on a higher branch. Never copy downwards.
             return Err(Errno::EXDEV);
         }
         let copying = self.prepare(changes, node, top, target)?;
@@ -196,7 +200,7 @@ impl<B: Branch> Union<B> {
         done.inspect_err(|_| clear(&copying.at, &copying.temporary))
     }
 
-    /// Makes the copy the object's top copy.
+    /// Installs the new copy as the object's top copy.
     fn take_place(
         &self,
         _changes: &mut Changes,
@@ -223,8 +227,8 @@ impl<B: Branch> Union<B> {
         Ok(())
     }
 
-    /// Keeps only the copied name of a hard-linked file that did not get a pseudo-link. The other
-    /// names still refer to the old file, and must be looked up again.
+    /// Removes all names except the copied one from the node of a hard-linked file that did not get
+    /// a pseudo-link. The other names still refer to the old file, and must be looked up again.
     fn split_names(&self, node: &Node<B>, (parent, name): &(Arc<Node<B>>, OsString)) {
         let is_other = |(p, n): &mut (Arc<Node<B>>, OsString)| p.ino != parent.ino || n != name;
         let others: Vec<_> = node.state.write().names.extract_if(.., is_other).collect();
@@ -329,7 +333,7 @@ impl<B: Branch> Copying<B> {
     }
 }
 
-/// Creates an object of the source's type under a temporary name, without a file's content.
+/// Creates an object of the source's type under a temporary name. A regular file is created empty.
 fn blank<B: Branch>(
     top: &Member<B>,
     from: &Located<B>,

@@ -176,7 +176,7 @@ impl<B: Branch> Union<B> {
         let source = self.locate(node).map_err(|_| Errno::ENOENT)?;
         let top = node.state.read().top.clone();
         let chosen = self.place_new(&mut changes, parent, name, true, self.settings().create);
-        // The link would be invisible below the branch that hides the new name.
+        // A link created below the branch that hides the new name would be invisible.
         let floor = chosen.as_ref().ok().and_then(|c| c.floor.clone());
         let hidden =
             |member: &Member<B>| floor.as_ref().is_some_and(|floor| member.index() > floor.index());

@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BranchInfo {
     pub path: String,
-    /// Its permission with attributes: `rw`, `ro+wh`.
+    /// The branch's permission with its attributes, such as `rw` or `ro+wh`.
     pub permission: String,
-    /// Bytes that ordinary users may still write on its file system.
+    /// The free bytes available to ordinary users on the branch's file system.
     pub free: u64,
 }
 
@@ -36,7 +36,7 @@ pub enum UnionEvent {
     WhiteoutMade { at: String, path: String, branch: usize },
     /// A whiteout was removed, because its name exists again.
     WhiteoutRemoved { at: String, path: String, branch: usize },
-    /// A directory was made opaque: lower directories of the name are not merged.
+    /// A directory was made opaque, so lower directories with the same name are not merged into it.
     MadeOpaque { at: String, path: String, branch: usize },
     /// A name was removed from a branch. `branch` is `None` if the name was only hidden.
     Removed { at: String, path: String, branch: Option<usize> },

@@ -103,8 +103,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Changes attributes, copying up first. If `strip` is given, truncation also clears the set-id
-    /// bits ([`Union::strip_ids`]).
+    /// Changes attributes, copying up first. If the `strip` argument is given, truncation also
+    /// clears the set-id bits ([`Union::strip_ids`]).
     pub fn set_attributes(
         &self,
         node: &Arc<Node<B>>,
@@ -159,7 +159,7 @@ impl<B: Branch> Union<B> {
 
     pub fn xattr(&self, node: &Node<B>, name: &OsStr) -> Result<Vec<u8>> {
         // The kernel asks for `security.capability` before the first write to every new file. Using
-        // the open file saves the `stat` that checks its name.
+        // the open file avoids the `stat` call that would check the file's name.
         if let State { top, file: Some(opened), .. } = &*node.state.read() {
             return top.branch.xattr(At::File(&*opened.file), name);
         }
@@ -197,7 +197,8 @@ impl<B: Branch> Union<B> {
         self.with_top(node, |branch, at| branch.remove_xattr(at, name))
     }
 
-    /// Returns the disk usage of the topmost branch or, with `sum`, of all distinct file systems.
+    /// Returns the disk usage of the topmost branch. With the `sum` option, returns the total for
+    /// all distinct file systems.
     pub fn space(&self) -> Result<Space> {
         let members = self.members();
         if !self.settings().sum {
@@ -274,7 +275,7 @@ fn total(spaces: &[Space]) -> Space {
     }
 }
 
-/// A directory's attributes are its top copy's, but the link counts of all copies are added up.
+/// Returns the attributes of a directory's top copy, with the link counts of all copies added up.
 fn dir_attributes<B: Branch>(node: &Node<B>) -> Result<Stat> {
     let state = node.state.read();
     let removed = state.names.is_empty() && node.ino != super::ROOT;
@@ -292,7 +293,8 @@ fn dir_attributes<B: Branch>(node: &Node<B>) -> Result<Stat> {
     Ok(stat)
 }
 
-/// Adds a lower copy's link count to a directory's, counting `.` and its own name only once.
+/// Adds a lower copy's link count to a directory's link count. The links from `.` and from the
+/// directory's own name are counted only once.
 pub(super) fn more_links(links: u32, more: u32) -> u32 {
     links.saturating_add(more.saturating_sub(2))
 }

@@ -1,14 +1,15 @@
 //! Nodes: the union's state for each object that the kernel references.
 //!
-//! A node is one file or merged directory with a stable inode number. It records its known names,
-//! the branch that serves it (its *top*) and, for a directory, the branch directories that are
-//! merged into it (its *places*), topmost first. The table finds a node by its number or by the key
-//! (device and inode) of any of its copies. Hard links therefore share one node, and a file keeps
-//! its node across a copy-up.
+//! A node is one file or merged directory with a stable inode number. It records its known names
+//! and the branch that serves it (its *top*). A directory node also records the branch directories
+//! that are merged into it (its *places*), topmost first. The table finds a node by its number or
+//! by the key (device and inode) of any of its copies. Hard links therefore share one node, and a
+//! file keeps its node across a copy-up.
 //!
-//! **Inode numbers.** A number is the branch's inode number with a slot for the device in the upper
-//! 16 bits, so no large table like AUFS's xino is needed. Only exceptions (copied-up files and
-//! collisions) are stored. Numbers are stable while the union is mounted.
+//! **Inode numbers.** The union computes an inode number from the inode number on the branch, and
+//! puts a small id for the device (its *slot*) in the upper 16 bits. It therefore needs no large
+//! table like AUFS's xino. Only exceptions (copied-up files and collisions) are stored. Numbers are
+//! stable while the union is mounted.
 
 use parking_lot::{Mutex, RwLock};
 use std::collections::HashMap;
@@ -38,15 +39,17 @@ pub struct Node<B: Branch> {
     pub watched: AtomicUsize,
     /// Whether a directory has a default ACL: 0 unknown, 1 no, 2 yes.
     pub default_acl: AtomicU8,
-    /// Whether it was written since the last call of [`super::Union::rest`].
+    /// Whether the file was written since the last call of [`super::Union::rest`].
     pub wrote: AtomicBool,
-    /// Whether the kernel may hold pages of its content.
+    /// Whether the kernel may have cached pages of the file's content.
     pub paged: AtomicBool,
-    /// The number of entries that the kernel requested one by one since it last read the listing.
+    /// The number of this directory's entries that the kernel has requested individually since it
+    /// last read the listing.
     pub singly: AtomicU32,
-    /// Held while it is copied up, so that it is copied once.
+    /// Held during a copy-up, so that the object is copied only once.
     pub copying: Mutex<()>,
-    /// Whether the kernel has its branch file open (passthrough), so that it cannot be copied up.
+    /// Whether the kernel has the branch file open with passthrough. Such a file cannot be copied
+    /// up.
     pub(crate) pinned: AtomicBool,
 }
 
@@ -64,7 +67,8 @@ impl<B: Branch> Clone for Opened<B> {
 
 /// The mutable part of a node.
 pub struct State<B: Branch> {
-    /// Its known names. If there are none, it was removed and exists only while it is referenced.
+    /// The node's known names. A node without names was removed, and exists only while it is
+    /// referenced.
     pub names: Vec<(Arc<Node<B>>, OsString)>,
     pub top: Arc<Member<B>>,
     pub key: Key,
@@ -84,7 +88,7 @@ pub struct State<B: Branch> {
 #[derive(Debug, Clone, Copy)]
 pub enum Last {
     /// The attributes of a file on a read-only branch, valid for the given generation of the union.
-    /// On an `rr` branch they stay valid.
+    /// On an `rr` branch they are valid for all generations.
     Seen(u64, Stat),
     /// The last attributes of a removed object that cannot be kept open.
     Ghost(Stat),
@@ -152,7 +156,7 @@ impl<B: Branch> Node<B> {
     }
 }
 
-/// All referenced nodes, and the inode numbers that are not computed.
+/// All referenced nodes, and the inode numbers that must be stored because they cannot be computed.
 pub struct Table<B: Branch> {
     nodes: HashMap<u64, Arc<Node<B>>>,
     by_key: HashMap<Key, Arc<Node<B>>>,
@@ -168,11 +172,12 @@ impl<B: Branch> Default for Table<B> {
     }
 }
 
-/// Inode numbers below this fit beside the device's slot.
+/// The number of low bits that hold the branch's inode number. The remaining bits hold the device's
+/// slot.
 const INO_BITS: u32 = 48;
 
 impl<B: Branch> Table<B> {
-    /// The node of a number.
+    /// Returns the node with this inode number.
     pub fn get(&self, ino: u64) -> Option<Arc<Node<B>>> {
         self.nodes.get(&ino).cloned()
     }
@@ -195,7 +200,7 @@ impl<B: Branch> Table<B> {
         self.exception(key)
     }
 
-    /// Assigns a separate number to a key whose computed number is in use.
+    /// Assigns a separate inode number to a key whose computed number is already in use.
     pub fn exception(&mut self, key: Key) -> u64 {
         self.clashes += 1;
         let number = 0x7fff << INO_BITS | self.clashes;
@@ -208,7 +213,7 @@ impl<B: Branch> Table<B> {
         keys.into_iter().for_each(|key| drop(self.by_key.insert(key, node.clone())));
     }
 
-    /// Associates another key with a node and with its number.
+    /// Associates another key with a node and with the node's inode number.
     pub fn tie(&mut self, node: &Arc<Node<B>>, key: Key) {
         if self.number(key) != node.ino {
             self.numbers.insert(key, node.ino);
@@ -229,7 +234,7 @@ impl<B: Branch> Table<B> {
         self.numbers.remove(&key);
     }
 
-    /// Forgets the stored number of a key whose object was deleted.
+    /// Forgets the stored inode number of a key whose object was deleted.
     pub fn unnumber(&mut self, key: Key) {
         self.numbers.remove(&key);
     }

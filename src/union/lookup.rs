@@ -222,7 +222,8 @@ impl<B: Branch> Union<B> {
             node.lookups.fetch_add(1, Relaxed);
             let stale = refresh(&node, parent, name, &found);
             if splits {
-                // Only the first name gets the copy, so it must be the one that is being used.
+                // A copy-up copies only the first name, so move the name that was just looked up to
+                // the front.
                 node.state.write().names.sort_by_key(|(p, n)| p.ino != parent.ino || n != name);
             }
             stale.iter().filter(|key| !keys.contains(key)).for_each(|key| table.untie(&node, *key));

@@ -19,9 +19,9 @@ use super::reserved_names;
 pub struct Item {
     /// The offset at which to resume after this entry. It is greater than [`FIRST_COOKIE`].
     pub cookie: u64,
-    /// Its number in the union.
+    /// The entry's inode number in the union.
     pub ino: u64,
-    /// The offset and length of its name in the listing's buffer.
+    /// The offset and length of the entry's name in the listing's buffer.
     start: u32,
     length: u8,
     place: u16,
@@ -43,13 +43,13 @@ impl Item {
         if let What::Entry(kind) = self.what { kind } else { None }
     }
 
-    /// Which of the directory's places it is served from.
+    /// Returns the index of the place (branch directory) that serves this entry.
     pub fn place(&self) -> usize {
         usize::from(self.place)
     }
 }
 
-/// Cookies up to this are `.` and `..`.
+/// Cookies up to this value are reserved for `.` and `..`.
 pub const FIRST_COOKIE: u64 = 16;
 
 /// A snapshot of a merged directory, sorted by cookie.
@@ -156,7 +156,7 @@ pub(super) fn merge_with<B: Branch>(
     Ok(merged)
 }
 
-/// Gives names whose hashes collide consecutive cookies, in name order.
+/// Assigns consecutive cookies, in name order, to names whose hashes collide.
 fn separate_collisions(items: &mut [Item]) {
     for i in 1..items.len() {
         if items[i].cookie <= items[i - 1].cookie {

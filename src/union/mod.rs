@@ -132,8 +132,8 @@ pub struct Changes {
     free: HashMap<u32, (u64, u64)>,
 }
 
-/// A guard for the change lock. Taking and releasing it each start a new generation, which
-/// invalidates cached listings and attributes.
+/// A guard for the change lock. A new generation starts when the lock is taken and again when it is
+/// released. A new generation invalidates cached listings and attributes.
 struct Changing<'a> {
     changes: MutexGuard<'a, Changes>,
     generation: &'a AtomicU64,

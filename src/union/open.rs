@@ -1,9 +1,9 @@
 //! The cache of open branch files.
 //!
 //! The kernel does not report opens and closes, so a file is opened at its first read or write and
-//! stays open for the next. It is opened read-only until it is written, because a file that is open
-//! for writing cannot be executed from its branch. For the same reason, a written file is closed
-//! once it is idle ([`Union::rest`]).
+//! stays open for later ones. It is opened read-only until it is written, because a file that is
+//! open for writing cannot be executed from its branch. For the same reason, a written file is
+//! closed once it is idle ([`Union::rest`]).
 //!
 //! At most [`OPEN_FILES`] files stay open, and the least recently opened is closed first. A file
 //! that has lost its last name stays open until the kernel forgets it, because it cannot be
@@ -22,7 +22,8 @@ use super::lookup::Found;
 pub const OPEN_FILES: usize = 256;
 
 impl<B: Branch> Union<B> {
-    /// Returns the open branch file. If `write` is true, it is copied up and writable.
+    /// Returns the open branch file. If `write` is true, the file is copied up if necessary and
+    /// opened for writing.
     pub fn opened(&self, node: &Arc<Node<B>>, write: bool) -> Result<Arc<B::File>> {
         if write {
             self.make_writable(node, None)?;
@@ -78,7 +79,7 @@ impl<B: Branch> Union<B> {
         self.remember_open(node, opened.writable);
     }
 
-    /// Keeps a file that was just created open.
+    /// Keeps a newly created file open.
     pub(super) fn keep_open(&self, node: &Arc<Node<B>>, file: B::File) {
         node.wrote.store(true, Relaxed);
         node.state.write().file = Some(Opened { file: Arc::new(file), writable: true });
@@ -114,7 +115,8 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Closes a node's file if the node still has a name and `which` selects the file.
+/// Closes a node's file if the node still has a name and the `which` predicate returns true for the
+/// file.
 fn close<B: Branch>(node: &Node<B>, which: impl Fn(&Opened<B>) -> bool) {
     let closed = {
         let mut state = node.state.write();

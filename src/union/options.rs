@@ -19,7 +19,7 @@ pub struct BranchSpec {
 /// How changes made directly in a branch are detected ("user's direct branch access").
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Udba {
-    /// They are not detected: the kernel's caches are trusted.
+    /// Direct changes are not detected, and the kernel's caches are trusted.
     None,
     /// Every access revalidates, which is strict but slow.
     Reval,
@@ -34,9 +34,9 @@ pub enum Opt {
     Branches(Vec<BranchSpec>),
     /// `add:IDX:BR`, `ins:IDX:BR`.
     Add(i64, BranchSpec),
-    /// `append:BR`: at the bottom.
+    /// `append:BR`: adds a branch at the bottom.
     Append(BranchSpec),
-    /// `prepend:BR`: on top.
+    /// `prepend:BR`: adds a branch at the top.
     Prepend(BranchSpec),
     /// `del:PATH`.
     Del(String),
@@ -193,7 +193,7 @@ fn other(
     Ok(())
 }
 
-/// An empty item ends the list silently, as in AUFS.
+/// Parses a list of branches. An empty item ends the list silently, as in AUFS.
 fn branch_list(list: &str, warnings: &mut Vec<String>) -> Vec<BranchSpec> {
     list.split(':').take_while(|item| !item.is_empty()).map(|item| branch(item, warnings)).collect()
 }

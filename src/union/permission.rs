@@ -46,7 +46,8 @@ pub struct Permission {
     /// `+nolwh`: each whiteout is a separate file instead of a hard link.
     pub nolwh: bool,
     pub copy_on_open: Option<CopyOnOpen>,
-    /// `+icex…`: one bit for each namespace whose errors a copy-up to this branch ignores.
+    /// `+icex…`: one bit for each namespace of extended attributes. If a bit is set, a copy-up to
+    /// this branch ignores errors in that namespace.
     pub icex: u8,
 }
 
@@ -68,7 +69,8 @@ impl Permission {
         bit.is_some_and(|bit| self.icex & 1 << bit != 0)
     }
 
-    /// Packs it into one word, so that a mounted branch's permission can be read without a lock.
+    /// Packs the permission into one word, so that a mounted branch's permission can be read
+    /// without a lock.
     pub fn pack(self) -> u32 {
         let flags = u32::from(self.wh) << 2 | u32::from(self.nolwh) << 3;
         let copy_on_open = self.copy_on_open.map_or(0, |kind| kind as u32 + 1);

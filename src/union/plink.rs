@@ -25,7 +25,8 @@ pub(super) struct Plink<B: Branch> {
 }
 
 impl<B: Branch> Union<B> {
-    /// Redirects a lookup result to its pseudo-link copy, repeatedly if that was copied up too.
+    /// Redirects a lookup result to its pseudo-link copy. Repeats this if that copy was itself
+    /// copied up.
     pub(super) fn through_plink(&self, mut found: Found<B>) -> (Found<B>, Anchor<B>) {
         let plinks = self.plinks.read();
         let mut anchor = None;
@@ -109,7 +110,8 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Returns the copy's real names, excluding the one in `.wh..wh.plnk`, plus the redirected names.
+/// Returns the link count to show: the number of the copy's real names, excluding the one in
+/// `.wh..wh.plnk`, plus the number of redirected names.
 fn shown_links<B: Branch>(stat: &Stat, plink: &Plink<B>) -> u32 {
     stat.nlink.saturating_sub(1) + plink.others
 }

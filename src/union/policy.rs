@@ -1,17 +1,19 @@
 //! The policies that choose a writable branch for a new name (`create=`) or a copy-up (`cpup=`).
 //!
-//! A policy is a pure function from one [`Candidate`] per branch, topmost first, to an index. One
-//! rule overrides every create policy. If a whiteout or an opaque ancestor hides the name below
-//! some branch, the name must not be created lower than that branch ([`Question::limit`]).
+//! A policy is a pure function. It takes one [`Candidate`] per branch, topmost first, and returns
+//! the index of a branch. One rule overrides every create policy: if a whiteout or an opaque
+//! ancestor hides the name below some branch, the name must not be created lower than that branch
+//! ([`Question::limit`]).
 
 /// The facts about one branch that a policy uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Candidate {
     /// Whether the branch is writable.
     pub writable: bool,
-    /// Whether the parent directory exists on it and is merged.
+    /// Whether the parent directory exists on the branch and is merged.
     pub has_parent: bool,
-    /// Free bytes. It is set only for policies that need it ([`Create::asks_space`]).
+    /// The branch's free bytes. This field is set only for policies that need it
+    /// ([`Create::asks_space`]).
     pub free: u64,
 }
 
@@ -31,17 +33,19 @@ pub enum Create {
     /// `tdp`: the topmost branch that has the parent, or the nearest writable one above it.
     #[default]
     TopDownParent,
-    /// `rr`: each new file on the next writable branch in turn.
+    /// `rr`: each new file goes to the next writable branch in turn.
     RoundRobin,
     /// `mfs`: the writable branch with the most free bytes.
     MostFree { secs: u64 },
-    /// `tdmfs`: the topmost writable branch with more than `low` free bytes, otherwise as `mfs`.
+    /// `tdmfs`: the topmost writable branch with more than `low` free bytes. If there is none, uses
+    /// `mfs`.
     TopDownMostFree { low: u64, secs: u64 },
-    /// `mfsrr`: as `mfs`, but round-robin if that branch has less than `low` free bytes.
+    /// `mfsrr`: like `mfs`, but uses round-robin if the chosen branch has less than `low` free
+    /// bytes.
     MostFreeRoundRobin { low: u64, secs: u64 },
     /// `pmfs`: the branch with the most free bytes among those that have the parent.
     ParentMostFree { secs: u64 },
-    /// `pmfsrr`: as `pmfs`, but as `mfsrr` if that branch has less than `low` free bytes.
+    /// `pmfsrr`: like `pmfs`, but uses `mfsrr` if the chosen branch has less than `low` free bytes.
     ParentMostFreeRoundRobin { low: u64, secs: u64 },
 }
 
@@ -145,7 +149,8 @@ fn parent_most_free(q: &Question<'_>) -> Option<usize> {
     having.rev().max_by_key(|&i| q.branches[i].free).or_else(|| top_down_parent(q))
 }
 
-/// Moves a choice that would be hidden up to the nearest writable branch at or above the limit.
+/// If the name would be hidden on the chosen branch, returns the nearest writable branch at or
+/// above the limit instead.
 fn not_hidden(q: &Question<'_>, chosen: usize) -> Option<usize> {
     match q.limit {
         Some(limit) if chosen > limit => writable(q).rfind(|&i| i <= limit),

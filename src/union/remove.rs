@@ -1,8 +1,8 @@
 //! Removing names. A name is deleted from a writable branch, and hidden on a read-only one.
 //!
 //! A whiteout is created only if a lower entry would otherwise become visible, and it is created
-//! before the deletion. After a kill, the name is either intact or gone, and the lower entry never
-//! appears in its place.
+//! before the deletion. If the process is killed, the name is either intact or gone, and the lower
+//! entry never appears in its place.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -139,7 +139,8 @@ impl<B: Branch> Union<B> {
         node.state.write().last = Some(Last::Ghost(Stat { nlink: 0, ..found.stat }));
     }
 
-    /// Removes a name from a node. `gone` means that the object was deleted from its branch.
+    /// Removes a name from a node. The `gone` argument is true if the object was deleted from its
+    /// branch.
     pub(super) fn drop_name(
         &self,
         node: Option<&Arc<Node<B>>>,

@@ -1,9 +1,10 @@
 //! Renaming. A rename happens on one branch and becomes visible in one step.
 //!
-//! The preparations are invisible. The source is copied up if its branch is read-only. A whiteout
-//! is created for the old name if a lower entry would otherwise appear. A directory that would
-//! merge with a lower one under its new name is made opaque. One rename on the branch then takes
-//! effect, and the leftovers (the replaced directory, a whiteout of the new name) are removed.
+//! The preparatory steps are not visible through the union. The source is copied up if its branch
+//! is read-only. A whiteout is created for the old name if a lower entry would otherwise appear. A
+//! directory that would merge with a lower one under its new name is made opaque. One rename on the
+//! branch then takes effect, and the leftovers (the replaced directory, a whiteout of the new name)
+//! are removed.
 //!
 //! A directory can be renamed only if all of its contents move with it. If it has visible entries
 //! on lower branches, or would have to be copied up with its contents, the result is `EXDEV` and
@@ -47,7 +48,8 @@ impl<B: Branch> Union<B> {
         self.rename_on(&mut changes, from, to, &source, target, &member)
     }
 
-    /// Copies a large file up before the change lock is taken, so that it blocks nothing else.
+    /// Copies a large file up before the change lock is taken, so that the copy does not block
+    /// other operations.
     fn copy_ahead(&self, from: &Side<'_, B>) -> Result<()> {
         let Some(found) = find(&from.parent.places(), 0, from.name)? else { return Ok(()) };
         if found.stat.kind != Kind::File || found.stat.size <= AHEAD || found.top.writable() {
@@ -82,8 +84,9 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Chooses the branch for the rename: the higher of the source's and the target's. If that is
-    /// read-only, or the new name would be hidden there, a higher writable branch is used.
+    /// Chooses the branch for the rename: the source's branch or the target's branch, whichever is
+    /// higher. If that branch is read-only, or the new name would be hidden there, a higher
+    /// writable branch is used.
     fn rename_branch(
         &self,
         changes: &mut Changes,
@@ -117,7 +120,7 @@ impl<B: Branch> Union<B> {
         Ok(super::lookup::floor_of(side.parent))
     }
 
-    /// Returns `EXDEV` for a directory whose contents would not all move.
+    /// Returns `EXDEV` for a directory if a rename would leave some of its contents behind.
     fn movable(&self, found: &Found<B>, member: &Member<B>) -> Result<()> {
         if found.stat.kind != Kind::Dir {
             return Ok(());
@@ -252,8 +255,9 @@ impl<B: Branch> Union<B> {
         Ok(())
     }
 
-    /// Deletes a replaced file from a lower writable branch, where the rename only covers it. This
-    /// frees its space and corrects its link count. Returns true if it was deleted.
+    /// Deletes a replaced file from a lower writable branch, because the rename only hides it
+    /// there. This frees the file's space and corrects its link count. Returns true if the file was
+    /// deleted.
     fn clear_shadowed(&self, to: &Side<'_, B>, target: &Found<B>) -> bool {
         let removable = target.stat.kind != Kind::Dir && target.top.writable();
         let at = to.parent.place_on(&target.top).filter(|_| removable);
@@ -299,7 +303,8 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Returns true if a lower entry would be visible without the name on `member` and above.
+/// Returns true if a lower entry would become visible once the name is removed from `member` and
+/// the branches above it.
 fn lower_shows<B: Branch>(side: &Side<'_, B>, member: &Member<B>) -> Result<bool> {
     let places = side.parent.places();
     match places.iter().position(|p| p.member.id == member.id) {

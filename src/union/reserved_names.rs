@@ -14,15 +14,16 @@ use super::branch::{Errno, Result};
 pub const PREFIX: &[u8] = b".wh.";
 /// The prefix of bookkeeping names, which are not whiteouts.
 pub const META: &[u8] = b".wh..wh.";
-/// Inside a directory: lower directories of the name are not merged.
+/// The marker inside an opaque directory. Lower directories with the same name are not merged.
 pub const OPAQUE: &str = ".wh..wh..opq";
-/// At the top of a writable branch: the file that whiteouts are hard links of.
+/// The file at the top of a writable branch to which whiteouts are hard-linked.
 pub const BASE: &str = ".wh..wh.aufs";
-/// At the top of a writable branch: pseudo-links.
+/// The directory at the top of a writable branch that holds pseudo-links.
 pub const PLINK: &str = ".wh..wh.plnk";
-/// At the top of a writable branch: copies of open files that have been unlinked.
+/// The directory at the top of a writable branch that holds copies of open, unlinked files.
 pub const ORPHAN: &str = ".wh..wh.orph";
-/// Longest name through the union: 255 − 4·2 − 1 − 4.
+/// The longest name that can be used through the union. It leaves room for a temporary name's two
+/// prefixes, dot and four digits: 255 − 4·2 − 1 − 4.
 pub const NAME_MAX: usize = 242;
 
 pub fn is_reserved(name: &OsStr) -> bool {
@@ -40,7 +41,7 @@ pub fn check(name: &OsStr) -> Result<()> {
     if is_reserved(name) { Err(Errno::EPERM) } else { Ok(()) }
 }
 
-/// `.wh.NAME`.
+/// Returns the name of the whiteout for `name`, which is `.wh.NAME`.
 pub fn whiteout(name: &OsStr) -> OsString {
     let mut bytes = Vec::with_capacity(PREFIX.len() + name.len());
     bytes.extend_from_slice(PREFIX);

@@ -2,7 +2,7 @@
 //!
 //! Every function that takes `&mut Changes` runs under the change lock. An object that takes
 //! several steps to create is built under a temporary name (`.wh..wh.NAME.XXXX`) and then renamed
-//! into place, so a kill leaves at most an invisible temporary file.
+//! into place, so a killed process leaves behind at most an invisible temporary file.
 
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
@@ -67,7 +67,8 @@ impl<B: Branch> Union<B> {
         Ok(Chosen { member, whiteout, floor })
     }
 
-    /// Chooses the branch for the copy-up of an object in `parent` that is now on `source`.
+    /// Chooses the branch for a copy-up. The object is in the directory `parent`, and is currently
+    /// on the branch `source`.
     pub(super) fn place_up(
         &self,
         changes: &mut Changes,

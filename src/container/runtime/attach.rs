@@ -1,9 +1,9 @@
 //! Running a command in a running container, as `lxc-attach` does.
 //!
 //! The process enters all namespaces of the container's init at once, through its pidfd. If the
-//! user is at a terminal, it opens one in the container's own `/dev/pts`. Then it forks, because
-//! only a new process can be in another pid namespace. The child drops the same capabilities as
-//! init and executes the command.
+//! user is at a terminal, the process opens a new terminal in the container's own `/dev/pts`. Then
+//! it forks, because only a new process can be in another pid namespace. The child drops the same
+//! capabilities as init and executes the command.
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal};
@@ -37,7 +37,7 @@ pub fn run(command: &[String], client: &mut Client, status: &Status) -> Result<i
 /// A command and the options for attaching it.
 #[derive(Debug, Default)]
 pub(crate) struct Attach {
-    /// The program and its arguments, or nothing for the user's shell.
+    /// The program and its arguments. If this is empty, the user's shell is run.
     pub command: Vec<String>,
     /// The user and group id.
     pub ids: (u32, u32),
@@ -79,7 +79,8 @@ impl Attach {
         std::process::exit(code_of_failure(&error))
     }
 
-    /// The parent's part: it reports the command, relays its terminal, and waits for it.
+    /// Runs in the parent process: reports the command, relays its terminal, and waits for it to
+    /// exit.
     fn follow(
         self,
         client: &mut Client,
@@ -134,7 +135,8 @@ impl Attach {
     fn environment(&self, status: &Status, home: &str) -> Environment {
         let is_inherited = |name: &String| match &self.inherit_only {
             Some(names) => names.contains(name) || name == crate::world::UNSEEN,
-            // An image has no locales, and bash would complain about them.
+            // An image has no locales, so bash would print warnings if the `LC_*` variables were
+            // set.
             None => !name.starts_with("LC_") && !SERVER_VARIABLES.contains(&name.as_str()),
         };
         let all = std::env::vars_os();
@@ -145,7 +147,7 @@ impl Attach {
         let mut own = vec![("PATH", path.as_str()), ("HOME", home), ("container", "lxc")];
         if self.inherit_only.is_none() {
             own.push(("LANG", "C.UTF-8"));
-            // This program's own tools in the container keep speaking the user's language.
+            // Terrarium's commands inside the container should use the user's language too.
             own.push(("TERRARIUM_LANGUAGE", crate::i18n::Texts::of_environment().tag()));
         }
         environment.extend(own.into_iter().map(|(name, value)| (name.into(), value.into())));
@@ -155,7 +157,7 @@ impl Attach {
 }
 
 /// Returns the namespaces that the container does not share with this process. The kernel refuses
-/// to enter a shared one from inside the container's user namespace.
+/// to enter a shared namespace from inside the container's user namespace.
 fn own_namespaces(pid: i32) -> CloneFlags {
     let id = |whose: &str, kind: &str| fs::read_link(format!("/proc/{whose}/ns/{kind}")).ok();
     let optional = [("net", CloneFlags::CLONE_NEWNET), ("cgroup", CloneFlags::CLONE_NEWCGROUP)];
@@ -168,7 +170,8 @@ fn own_namespaces(pid: i32) -> CloneFlags {
     optional.into_iter().filter(differs).fold(always, |all, (_, flag)| all | flag)
 }
 
-/// Opens a terminal in the container if the user is at one. Returns its master and slave.
+/// Opens a terminal in the container if the user is at a terminal. Returns the new terminal's
+/// master and slave.
 fn open_terminal() -> Result<Option<(OwnedFd, OwnedFd)>, Error> {
     if !(io::stdin().is_terminal() && io::stdout().is_terminal()) {
         return Ok(None);

@@ -1,8 +1,8 @@
 //! A container's control groups, `lxc.payload.NAME`.
 //!
-//! Only a world that root opened has cgroups: the sandbox mounts the world's own groups writable
-//! and everything else read-only. Moving a process into a group takes several milliseconds, so a
-//! container gets groups only when its config or `lxc-cgroup` needs them.
+//! A world has cgroups only if root opened it. The sandbox mounts the world's own cgroups writable
+//! and all others read-only. Moving a process into a cgroup takes several milliseconds, so a
+//! container gets cgroups only when its config or `lxc-cgroup` needs them.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,11 +15,11 @@ use super::{Doing, Error};
 const RENAMED: &[(&str, &str)] =
     &[("memory.max", "memory.limit_in_bytes"), ("memory.current", "memory.usage_in_bytes")];
 
-/// The directories of one container's groups, one for each hierarchy.
+/// The directories of one container's cgroups, one for each hierarchy.
 pub(crate) struct Cgroups(Vec<PathBuf>);
 
 impl Cgroups {
-    /// Returns the container's groups, which need not exist yet.
+    /// Returns the container's cgroups, which need not exist yet.
     pub fn of(place: &ContainerDir) -> Self {
         let mounts = fs::read_to_string("/proc/self/mounts").unwrap_or_default();
         let name = format!("lxc.payload.{}", place.id());
@@ -31,7 +31,8 @@ impl Cgroups {
         !self.0.is_empty()
     }
 
-    /// Creates the groups and moves processes into them. Returns false if the world has no cgroups.
+    /// Creates the cgroups and moves processes into them. Returns false if the world has no
+    /// cgroups.
     pub fn create(&self, pids: &[i32]) -> bool {
         let created = self.0.iter().filter(|dir| fs::create_dir(dir).is_ok() || dir.is_dir());
         let any = created.count() > 0;
@@ -39,14 +40,14 @@ impl Cgroups {
         any
     }
 
-    /// Moves a process into those groups that exist. 0 means this process.
+    /// Moves a process into each of the cgroups that exists. A `pid` of 0 means this process.
     pub fn add(&self, pid: i32) {
         for dir in &self.0 {
             let _ = fs::write(dir.join("cgroup.procs"), pid.to_string());
         }
     }
 
-    /// Finds a control file under the name that either cgroup version gives it.
+    /// Finds a control file by its cgroup version 1 or version 2 name.
     pub fn file(&self, name: &str) -> Option<PathBuf> {
         let both = RENAMED.iter().find(|(new, old)| *new == name || *old == name);
         let names = both.map_or([name, name], |(new, old)| [*new, *old]);
@@ -65,7 +66,7 @@ impl Cgroups {
         fs::write(path, translated).doing(|| format!("cgroup {name} = {value}"))
     }
 
-    /// Removes the groups if they are empty.
+    /// Removes the cgroups if they are empty.
     pub fn remove(&self) {
         self.0.iter().for_each(|dir| drop(fs::remove_dir(dir)));
     }

@@ -7,15 +7,16 @@ use super::super::spec::Spec;
 use super::super::wording::explain;
 use super::{Doing, Error};
 
-/// The most processes in a container, so that a fork bomb cannot starve the rest of the world.
+/// The maximum number of processes in a container, so that a fork bomb cannot starve the rest of
+/// the world.
 const MOST_PROCESSES: u64 = 1024;
 
-/// Takes root's ids and drops the supplementary groups.
+/// Switches to root's user and group ids, and drops the supplementary groups.
 pub fn become_root() -> Result<(), Error> {
     become_user((0, 0))
 }
 
-/// Takes a user and a group id, and drops the supplementary groups.
+/// Switches to the given user and group ids, and drops the supplementary groups.
 pub(super) fn become_user((uid, gid): (u32, u32)) -> Result<(), Error> {
     // A user namespace with a single id forbids this call, but then there are no groups to drop.
     let _ = unistd::setgroups(&[]);
@@ -28,8 +29,8 @@ pub(super) fn become_user((uid, gid): (u32, u32)) -> Result<(), Error> {
     }
 }
 
-/// Limits the number of processes of this process and its descendants. The kernel counts them for
-/// each user namespace separately, and root in the container cannot raise the limit.
+/// Limits how many processes this process and its descendants may run. The kernel counts processes
+/// separately for each user namespace, and root in the container cannot raise the limit.
 pub fn bound_processes() {
     let most = getrlimit(Resource::RLIMIT_NPROC)
         .map_or(MOST_PROCESSES, |(_, hard)| hard.min(MOST_PROCESSES));

@@ -1,4 +1,4 @@
-//! The console and the numbered terminals of a container, as its monitor holds them.
+//! The console and the numbered terminals of a container, which its monitor keeps open.
 
 use std::fs::File;
 use std::io::Write;
@@ -26,7 +26,7 @@ struct Terminal {
 }
 
 impl Consoles {
-    /// `fds` are the master and slave of each terminal in turn.
+    /// Creates the terminals from `fds`, which holds a master and then a slave for each terminal.
     pub fn new(fds: Vec<OwnedFd>, log: Option<File>) -> Self {
         let mut fds = fds.into_iter();
         let terminals = std::iter::from_fn(|| {
@@ -36,8 +36,8 @@ impl Consoles {
         Self { terminals: terminals.collect(), log }
     }
 
-    /// Returns the terminals that no client reads. The monitor must drain them, or else their
-    /// writers would block.
+    /// Returns the terminals that no client is reading. The monitor must drain them, or else the
+    /// processes that write to them would block.
     pub fn unattended(&self) -> impl Iterator<Item = (usize, BorrowedFd<'_>)> {
         let free = self.terminals.iter().enumerate().filter(|(_, terminal)| !terminal.is_taken);
         free.map(|(number, terminal)| (number, terminal.master.as_fd()))

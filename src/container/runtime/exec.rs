@@ -36,7 +36,8 @@ pub(super) fn reset_signals() {
     }
 }
 
-/// Returns the exit code that a shell would report: the process's own, or 128 plus the signal.
+/// Returns the exit code that a shell would report: the process's exit code, or 128 plus the number
+/// of the signal that killed it.
 pub fn code_of(status: WaitStatus) -> i32 {
     match status {
         WaitStatus::Exited(_, code) => code,
@@ -54,7 +55,8 @@ pub fn code_of_failure(error: &Error) -> i32 {
     }
 }
 
-/// Ignores Ctrl-C and Ctrl-\ in a process that waits for a command, which receives them itself.
+/// Ignores Ctrl-C and Ctrl-\ in a process that is waiting for a command. The command receives these
+/// signals directly.
 pub(super) fn ignore_keyboard_signals() {
     use nix::sys::signal::{SigHandler, Signal, signal};
     for number in [Signal::SIGINT, Signal::SIGQUIT] {

@@ -10,7 +10,8 @@ use nix::unistd::Pid;
 
 use super::inspect::members;
 
-/// How long to wait for the processes to stop. One that waits for a frozen FUSE client never does.
+/// How long to wait for the processes to stop. A process that is waiting for a frozen FUSE client
+/// never stops.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Stops every process in the container. It repeats until all have stopped, because a process may

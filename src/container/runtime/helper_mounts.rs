@@ -1,8 +1,8 @@
 //! The mounts that need a FUSE process: an `aufs:` root, and `aufs` or `glusterfs` mount entries.
 //!
 //! They are mounted in the world with mount(8) before the container starts, bound into it, and
-//! unmounted when it stops. The root is mounted at the container's `rootfs`, and entry N at
-//! `mounts/N` beside it.
+//! unmounted when it stops. The root is mounted at the container's `rootfs`, and mount entry N is
+//! mounted at `mounts/N` in the container's directory.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -31,7 +31,7 @@ pub(super) fn mount(place: &ContainerDir, spec: &mut Spec) -> Result<(), Error> 
         }
     }
     for (number, line) in spec.mounts.iter_mut().enumerate() {
-        // The mount plan reports a malformed line.
+        // Skip a malformed line here, because the mount plan reports it later.
         let Ok(entry) = mount::parse(line, &spec.rootfs) else { continue };
         let Source::Fs { fstype, name } = &entry.source else { continue };
         let fstype = fstype.trim_start_matches("fuse.");
@@ -48,7 +48,7 @@ pub(super) fn mount(place: &ContainerDir, spec: &mut Spec) -> Result<(), Error> 
     Ok(())
 }
 
-/// Returns the mount entry that binds `point` where `entry` wanted its file system.
+/// Returns a mount entry that bind-mounts `point` at the target of `entry`.
 fn bind_entry(point: &Path, entry: &Mount) -> String {
     let is_set = |name: &&str| Flags::named(name).is_some_and(|(f, _)| entry.flags.0 & f.0 != 0);
     let mut options = vec!["bind"];
@@ -68,7 +68,7 @@ fn mount_at(point: &Path, fstype: &str, source: &str, options: &str) -> Result<(
     run("mount", &["-t", fstype, "-o", options, source, &point.to_string_lossy()])
 }
 
-/// Unmounts what [`mount()`] mounted. A mount that the user is still using stays.
+/// Unmounts the file systems that [`mount()`] mounted, except those that the user is still using.
 pub(super) fn release(place: &ContainerDir, spec: Option<&Spec>) {
     let layers = spec.and_then(|spec| spec.layers.as_ref());
     let has_union = layers.is_some_and(|layers| layers.backend == Backend::Aufs);

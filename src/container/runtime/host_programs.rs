@@ -2,8 +2,8 @@
 //!
 //! A container cannot see the host's files. Its package manager therefore sends a package name to
 //! the monitor over [`SOCKET`]. The monitor replies with the package's commands and a tar archive
-//! of them, their libraries and their data directories. It reads only the system's program and
-//! library directories, and it never writes into the container.
+//! that contains the commands, their libraries and their data directories. The monitor reads only
+//! the system's program and library directories, and it never writes into the container.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -44,8 +44,9 @@ pub(super) fn libraries(programs: &[&str]) -> io::Result<BTreeSet<String>> {
     Ok(words.filter(|word| word.starts_with('/')).map(String::from).collect())
 }
 
-/// Returns the commands of a package that is not in the catalogue: those that the host's dpkg
-/// lists for it, or else the program with the package's name.
+/// Returns the commands of a package that is not in the catalogue. These are the commands that the
+/// host's dpkg lists for the package. If it lists none, the program with the package's name is
+/// used.
 pub(crate) fn commands_of(package: &str) -> Vec<String> {
     let list = fs::read_to_string(format!("/var/lib/dpkg/info/{package}.list")).unwrap_or_default();
     let files = list.lines().filter_map(|path| path.rsplit_once('/'));
@@ -81,8 +82,8 @@ fn answer(mut stream: UnixStream) -> io::Result<()> {
     if programs.is_empty() { Ok(()) } else { send_files(&programs, stream) }
 }
 
-/// Returns true if a path, with its links resolved, is in a system directory and is not this
-/// program, which the world links into `/usr/sbin`.
+/// Returns true if a path, with its links resolved, is in a system directory. Returns false for
+/// this program itself, which the world links into `/usr/sbin`.
 fn is_system_file(path: &Path) -> bool {
     let Ok(real) = path.canonicalize() else { return false };
     SYSTEM_DIRS.iter().any(|dir| real.starts_with(dir))
@@ -146,8 +147,8 @@ fn list_files(dir: &Path, files: &mut BTreeSet<PathBuf>) {
 }
 
 /// Asks the monitor, from inside a container, for the host programs of a package. Returns their
-/// paths, which are none if the host lacks the package. With `install`, their files are unpacked;
-/// files that already exist are kept.
+/// paths, or an empty list if the host does not have the package. If `install` is true, also
+/// unpacks the programs' files, without overwriting existing files.
 pub(crate) fn request(package: &str, install: bool) -> io::Result<Vec<String>> {
     let mut stream = UnixStream::connect(SOCKET)?;
     stream.set_read_timeout(Some(TIMEOUT))?;
@@ -161,7 +162,8 @@ pub(crate) fn request(package: &str, install: bool) -> io::Result<Vec<String>> {
         let mut entry = entry?;
         let path = Path::new("/").join(entry.path()?);
         if !path.exists() {
-            // Renaming keeps a half-written file from counting as installed.
+            // Write under a temporary name, so that a half-written file is never treated as
+            // installed.
             let partial = path.with_file_name(".package-partial");
             path.parent().map(fs::create_dir_all).transpose()?;
             entry.unpack(&partial)?;

@@ -30,8 +30,8 @@ use super::{Doing, Error, confine, hooks, host_programs, network, small_init, st
 use crate::sandbox::detached_tree;
 use crate::sandbox::inherited::{leave_terminal, stand_on};
 
-/// The first byte that PID 1 sends to the monitor, with the terminals. An error message can start
-/// with neither value.
+/// The first byte that PID 1 sends to the monitor, together with the terminals. An error message
+/// never starts with this byte or with `READY_WITH_PACKAGES`.
 pub(super) const READY: u8 = 0;
 /// Like [`READY`], but the last descriptor is the socket for package requests.
 pub(super) const READY_WITH_PACKAGES: u8 = 1;
@@ -52,7 +52,7 @@ pub fn become_container(spec: &Spec, plan: &Plan, holder: &OwnedFd) -> Error {
     ready.map_or_else(|error| error, |()| run(spec, Style::default()))
 }
 
-/// Like [`become_container`], but first hands the terminals to the monitor and waits for it.
+/// Like [`become_container`], but first sends the terminals to the monitor and waits for its reply.
 pub(super) fn become_monitored(
     spec: &Spec,
     plan: &Plan,
@@ -66,7 +66,8 @@ pub(super) fn become_monitored(
     ready.map_or_else(|error| error, |()| run(spec, style))
 }
 
-/// Opens the world's mounts, changes the root, and completes it.
+/// Opens the mounts that come from the world, changes the root, and runs the steps of the mount
+/// plan.
 fn build(spec: &Spec, plan: &Plan, holder: &OwnedFd) -> Result<(), Error> {
     let network =
         if spec.shares_network() { CloneFlags::empty() } else { CloneFlags::CLONE_NEWNET };
@@ -133,7 +134,7 @@ fn mount_root(plan: &Plan, layers: Option<&Layers>) -> Result<String, Error> {
     Ok(path)
 }
 
-/// Mounts a kernel overlay. Its work directory is beside the upper one, where LXC puts it.
+/// Mounts a kernel overlay. The work directory is next to the upper directory, as in LXC.
 fn mount_overlay(layers: &Layers, target: &str) -> Result<(), Error> {
     let work = Path::new(&layers.upper).with_file_name("olwork");
     fs::create_dir_all(&work).doing(|| work.display().to_string())?;

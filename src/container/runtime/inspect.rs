@@ -13,9 +13,9 @@ use super::spawn::{Launch, Running};
 
 /// The namespaces that a container can have, by their names in `/proc/PID/ns`.
 const NAMESPACES: &[&str] = &["user", "mnt", "pid", "uts", "ipc", "net", "cgroup"];
-/// The most processes that are reported.
+/// The maximum number of processes that are reported.
 const SHOWN_PROCESSES: usize = 32;
-/// The most characters that are reported of each command line.
+/// The maximum number of characters that are reported for each command line.
 const SHOWN_COMMAND: usize = 200;
 
 /// Returns the container's root file system and mounts.
@@ -59,14 +59,14 @@ fn namespace(process: impl std::fmt::Display, kind: &str) -> Option<String> {
     Some(fs::read_link(format!("/proc/{process}/ns/{kind}")).ok()?.display().to_string())
 }
 
-/// Returns the world's ids of the processes in the pid namespace of `init`, sorted.
+/// Returns the sorted ids, as the world sees them, of the processes in the pid namespace of `init`.
 pub(crate) fn members(init: i32) -> Vec<i32> {
     let Some(own) = namespace(init, "pid") else { return Vec::new() };
     everybody().into_iter().filter(|pid| namespace(pid, "pid").as_ref() == Some(&own)).collect()
 }
 
-/// Returns a process's id inside its container and its command line. A lab's own checks are
-/// omitted, because reporting one would trigger the next.
+/// Returns a process's id inside its container and its command line. Processes that run a lab's
+/// checks are omitted, because reporting one check would trigger another.
 fn process(pid: i32) -> Option<(i32, String)> {
     let read = |file: &str| fs::read(format!("/proc/{pid}/{file}")).ok();
     let unseen = crate::world::UNSEEN.as_bytes();
@@ -89,7 +89,8 @@ fn process(pid: i32) -> Option<(i32, String)> {
 pub(crate) struct Usage {
     /// The CPU time of the processes and of their children that have ended.
     pub cpu: std::time::Duration,
-    /// The proportional set size in bytes, in which shared pages are divided among their users.
+    /// The proportional set size in bytes. Each shared page is divided among the processes that use
+    /// it.
     pub memory: u64,
     pub processes: usize,
 }
@@ -111,7 +112,8 @@ pub(crate) fn usage(init: i32) -> Usage {
     usage
 }
 
-/// Returns true if the container mounted this volume itself and its client process has ended.
+/// Returns true if the container mounted this volume itself and the volume's client process has
+/// ended.
 fn is_dead(container: i32, mounted: &Mounted) -> bool {
     let words = |pid: i32| fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     let serves = |pid: &i32| {

@@ -13,10 +13,10 @@
 //!     ◀──── running ───┘  (the socket to PID 1 closes on exec)
 //! ```
 //!
-//! The user namespace comes last for a reason. Everything mounted earlier belongs to the world's
-//! root, and the kernel locks it in the container's copy. Masks therefore stay in place and
-//! read-only mounts stay read-only. Root in the container has privileges only over the container's
-//! own namespaces, whether root or an ordinary user opened the world.
+//! PID 1 enters the user namespace last. Everything mounted before that belongs to the world's root
+//! user, so the kernel locks those mounts when it copies them for the container. Masks therefore
+//! stay in place and read-only mounts stay read-only. Root in the container has privileges only
+//! over the container's own namespaces, whether root or an ordinary user opened the world.
 //!
 //! * On disk: [`store`] (configs and names), [`rootfs`] (root file systems), `unpack` (images).
 //! * Starting: [`start`], [`spawn`], [`init_process`], `confine`, `small_init`, `hooks`,
@@ -56,12 +56,13 @@ use crate::i18n::Message;
 pub enum Error {
     #[error(transparent)]
     Config(#[from] super::config::Malformed),
-    /// A system call failed. `doing` is the file, config key or call that was involved.
+    /// A system call failed. The `doing` field names the file, config key or call that was
+    /// involved.
     #[error("{doing}: {source}")]
     Io { doing: String, source: std::io::Error },
     #[error(transparent)]
     Sandbox(#[from] crate::sandbox::Error),
-    /// A finished message, usually from another process.
+    /// A message that is already formatted, usually from another process.
     #[error("{0}")]
     Said(String),
     #[error(transparent)]

@@ -1,8 +1,8 @@
 //! The monitor: one small process for each running container.
 //!
 //! It is the parent of the container's init, so it learns how init ended. It holds the terminals,
-//! answers the `lxc-*` commands on a Unix socket, and reports events to the world. If it is killed,
-//! the kernel kills init and with it every process in the container.
+//! answers the `lxc-*` commands on a Unix socket, and reports events to the world. If the monitor
+//! is killed, the kernel kills init, which ends every process in the container.
 
 use std::fs;
 use std::io;
@@ -39,7 +39,8 @@ const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 const CLIENT_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long the monitor waits for its last events to reach the keeper.
 const FLUSH_TIMEOUT: Duration = Duration::from_millis(100);
-/// The exit code of an init that was killed by SIGHUP, which is how reboot(2) ends a container.
+/// The exit code of an init that was killed by SIGHUP. The kernel reports this signal when a
+/// container calls reboot(2).
 const REBOOT: i32 = 129;
 
 pub struct Monitor {
@@ -52,14 +53,14 @@ pub struct Monitor {
     reported: Reported,
 }
 
-/// A connected command and what it holds until it disconnects.
+/// A connected `lxc-*` command, and the resources that it holds until it disconnects.
 struct Connection {
     stream: UnixStream,
     attached: Option<i32>,
     terminal: Option<usize>,
 }
 
-/// What was last reported, and when it was checked.
+/// The container's last reported state, and when that state was checked.
 #[derive(Default)]
 struct Reported {
     mounts: Room,
@@ -80,8 +81,9 @@ impl Check {
         self.at.is_none_or(|at| at.elapsed() >= age)
     }
 
-    /// Returns true, and records the time, if the check is due. Any change takes a process, so
-    /// little can have changed while the world's processes stay the same.
+    /// Returns true, and records the time, if the check is due. Changing a container usually
+    /// involves starting a process, so checks are less frequent while the world's processes stay
+    /// the same.
     fn begin(&mut self, world_pids: &[i32]) -> bool {
         let is_due = self.world_pids != world_pids || self.is_older_than(IDLE_INTERVAL);
         if is_due {
@@ -164,8 +166,8 @@ impl Monitor {
         self.report(ContainerEvent::State { state: state.word().into(), pid });
     }
 
-    /// Reports changes of the container's mounts and processes. Listing the processes costs more,
-    /// so it is not repeated for every request.
+    /// Reports changes to the container's mounts and processes. Listing the processes costs more
+    /// than listing the mounts, so it is not repeated for every request.
     fn inspect(&mut self, launch: &Launch) {
         if !self.reporter.is_watched() {
             return;
@@ -190,7 +192,7 @@ impl Monitor {
     fn serve_once(&mut self, launch: &Launch) -> io::Result<bool> {
         let ready = self.wait()?;
         ready.terminals.iter().for_each(|number| self.consoles.drain(*number));
-        // Console output and a new connection, whose request follows, must not be delayed.
+        // Do not delay console output or a new connection, which is about to send a request.
         let is_quiet = ready.terminals.is_empty() && !ready.listener;
         if ready.init {
             // The console's last output still has to reach its log.
@@ -245,7 +247,8 @@ impl Monitor {
         self.clients.push(Connection { stream, attached: None, terminal: None });
     }
 
-    /// Answers a client's next request, or releases what it held if it has disconnected.
+    /// Answers a client's next request. If the client has disconnected, releases its resources
+    /// instead.
     fn serve(&mut self, index: usize) {
         let answered = read_frame(&mut self.clients[index].stream).and_then(|request| {
             if let Request::Terminal(wanted) = request {
@@ -314,8 +317,8 @@ impl Monitor {
         }
     }
 
-    /// Cleans up after init has ended. Clients stay connected until then, so `lxc-stop` returns
-    /// only when the container can be started again.
+    /// Cleans up after init has ended. Clients stay connected until the cleanup is complete, so
+    /// `lxc-stop` returns only when the container can be started again.
     fn finish(self, launch: &Launch, code: i32) {
         let Launch { place, spec, .. } = launch;
         Cgroups::of(place).remove();

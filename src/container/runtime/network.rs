@@ -1,8 +1,9 @@
 //! A container's network: veth pairs with one end in the container and one on a bridge.
 //!
 //! Each server's bridge `lxcbr0` (10.0.3.1/24 on server1) is created on first use. There is no DHCP
-//! server. Instead, an interface without a configured address is assigned one in its bridge's
-//! network, with the bridge as its gateway, and keeps it for as long as the world runs.
+//! server. Instead, an interface without a configured address is assigned an address in its
+//! bridge's network, with the bridge as its gateway. The interface keeps that address for as long
+//! as the world runs.
 //!
 //! See "NETWORK" in lxc.container.conf(5), and veth(4).
 
@@ -24,10 +25,12 @@ use crate::sandbox::netlink::{Netlink, Setting};
 /// LXC's default bridge.
 const BRIDGE: &str = "lxcbr0";
 const BRIDGE_PREFIX: u8 = 24;
-/// LXC's MAC address for that bridge. Without a fixed one, the bridge's address would change as
-/// containers come and go, and the others would lose their gateway for several seconds.
+/// LXC's MAC address for the default bridge. Without a fixed address, the bridge's address would
+/// change as containers start and stop, and the running containers would lose their gateway for
+/// several seconds.
 const BRIDGE_MAC: [u8; 6] = [0x00, 0x16, 0x3e, 0, 0, 0];
-/// The last bytes of the addresses that are assigned, such as 10.0.3.10 to 10.0.3.254.
+/// The range for the last byte of an assigned address, which gives 10.0.3.10 to 10.0.3.254, for
+/// example.
 const ASSIGNED: std::ops::RangeInclusive<u8> = 10..=254;
 /// The MAC address of an interface whose config has none.
 pub(crate) const DEFAULT_MAC: &str = "00:16:3e:xx:xx:xx";
@@ -51,7 +54,7 @@ pub fn assign(spec: &mut Spec) -> Result<(), Error> {
 pub(super) fn assign_for(place: &ContainerDir, spec: &mut Spec) -> Result<(), Error> {
     for (number, net) in spec.net.iter_mut().filter(|(_, net)| net.kind == "veth") {
         let owner = format!("{}.{number}", place.id());
-        // The same digits at every start keep other machines' ARP caches valid.
+        // Use the same MAC address at every start, so that other machines' ARP caches stay valid.
         let pattern = net.hwaddr.as_deref().unwrap_or(DEFAULT_MAC);
         let mac = hardware_address(pattern, xxh64(owner.as_bytes(), 0))?;
         net.hwaddr = Some(mac.map(|byte| format!("{byte:02x}")).join(":"));
@@ -81,7 +84,7 @@ fn bridge(netlink: &Netlink, name: &str) -> Result<u32, Error> {
         Err(_) => {}
     }
     let settings = [Setting::HardwareAddress(BRIDGE_MAC), Setting::Up(true)];
-    // Another container may be creating it at the same moment.
+    // Another container may be creating the bridge at the same moment.
     let created = netlink.add_bridge(name, &settings).or_else(|e| netlink.index(name).or(Err(e)));
     let index = created.map_err(|why| explain("container-link-failed", name).with("why", why))?;
     netlink.add_address(index, default_gateway().into(), BRIDGE_PREFIX).doing(|| name)?;
@@ -100,7 +103,8 @@ fn bridge_address(name: &str) -> Result<Option<(Ipv4Addr, u8)>, Error> {
     Ok(own.or((name == BRIDGE).then_some((default_gateway(), BRIDGE_PREFIX))))
 }
 
-/// The directory of the leases. Each is a file that is named after an address and holds its owner.
+/// Returns the directory of the leases. Each lease is a file whose name is the address and whose
+/// content is the owner.
 fn leases() -> PathBuf {
     runtime_dir().join("addresses")
 }
@@ -149,12 +153,13 @@ fn outer_name(number: u32, net: &Net, holder: i32) -> String {
     net.pair.clone().unwrap_or_else(|| format!("veth{holder}.{number}"))
 }
 
-/// Returns the names of the host ends that [`outside`] creates.
+/// Returns the names of the host ends of the veth pairs that [`outside`] creates.
 pub(super) fn links(spec: &Spec, holder: i32) -> Vec<String> {
     veths(spec).map(|(number, net)| outer_name(number, net, holder)).collect()
 }
 
-/// Creates the veth pairs, with their inner ends in the network namespace of process `holder`.
+/// Creates the veth pairs. The container's ends are placed in the network namespace of the process
+/// `holder`.
 pub fn outside(spec: &Spec, holder: i32) -> Result<(), Error> {
     for (number, net) in veths(spec).filter(|_| !spec.shares_network()) {
         let netlink = open()?;
@@ -183,7 +188,8 @@ pub(super) fn remove_named_links(spec: &Spec) {
     }
 }
 
-/// Brings up the loopback and configures the inner ends. PID 1 calls this in its namespace.
+/// Brings up the loopback interface and configures the container's ends of the veth pairs. PID 1
+/// calls this in the container's network namespace.
 pub fn inside(spec: &Spec) -> Result<(), Error> {
     if spec.shares_network() {
         return Ok(());
@@ -202,7 +208,8 @@ pub fn inside(spec: &Spec) -> Result<(), Error> {
         }
         if let Some(text) = &net.gateway {
             let gateway = address(text)?.0;
-            // The gateway may be outside the interface's own network, so it gets a route first.
+            // The gateway may be outside the interface's network. In that case, add a route to the
+            // gateway first.
             let routed = netlink.add_default_route(gateway).or_else(|_| {
                 netlink.add_route((gateway, 32), None, Some(index))?;
                 netlink.add_default_route(gateway)
@@ -213,7 +220,7 @@ pub fn inside(spec: &Spec) -> Result<(), Error> {
     Ok(())
 }
 
-/// Parses an address such as `10.0.3.5/24`. Without a prefix length it is a single host.
+/// Parses an address such as `10.0.3.5/24`. An address without a prefix length means a single host.
 fn address(text: &str) -> Result<(IpAddr, u8), Message> {
     let invalid = || explain("container-not-address", text);
     let (address, prefix) = text.split_once('/').map_or((text, None), |(a, b)| (a, Some(b)));

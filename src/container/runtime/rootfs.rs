@@ -123,13 +123,13 @@ fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
         .or_else(|refused| if mode & 0o6000 == 0 { Err(refused) } else { set(mode & 0o1777) })
 }
 
-/// Copies a tree with its permissions, modification times, hard links and `user.*` attributes, and
-/// with its owners as far as the world has their ids.
+/// Copies a tree with its permissions, modification times, hard links and `user.*` attributes.
+/// Owners are preserved if their ids exist in the world.
 pub fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
     copy_entry(from, to, &mut BTreeMap::new())
 }
 
-/// `copied` maps each inode with several names to its first copy.
+/// Copies one entry of a tree. The `copied` map holds the first copy of each hard-linked inode.
 fn copy_entry(from: &Path, to: &Path, copied: &mut BTreeMap<Inode, PathBuf>) -> io::Result<()> {
     let meta = fs::symlink_metadata(from)?;
     let kind = meta.file_type();
@@ -166,8 +166,8 @@ fn copy_entry(from: &Path, to: &Path, copied: &mut BTreeMap<Inode, PathBuf>) -> 
     Ok(())
 }
 
-/// Copies the extended attributes that the target accepts. Overlayfs marks opaque directories
-/// with one.
+/// Copies the extended attributes that the target accepts. They matter because overlayfs uses an
+/// extended attribute to mark opaque directories.
 fn copy_attributes(from: &fs::File, to: &fs::File) {
     let (from, to) = (Of::File(from.as_fd()), Of::File(to.as_fd()));
     for key in list_xattrs(from).unwrap_or_default() {

@@ -1,4 +1,4 @@
-//! The init of `lxc-execute`: it runs one command, reaps orphans, and exits with the command.
+//! The init of `lxc-execute`. It runs one command, reaps orphans, and exits when the command exits.
 
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::sys::signalfd::SignalFd;

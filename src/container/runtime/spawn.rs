@@ -1,5 +1,5 @@
-//! The monitor's two children: PID 1, and the holder of its other namespaces. See the diagram in
-//! [`super`].
+//! Creates the monitor's two children: PID 1, and the holder process that keeps the container's
+//! user, uts, ipc and network namespaces alive. See the diagram in [`super`].
 
 use std::io::{Read, Write};
 use std::os::fd::OwnedFd;
@@ -36,8 +36,8 @@ pub struct Running {
     pub pid: Pid,
     /// A pidfd of init.
     pub process: OwnedFd,
-    /// The holder. Init now keeps the namespaces alive, so the monitor ends the holder, but only
-    /// after `lxc-start` has its answer.
+    /// The holder process. Init now keeps the namespaces alive, so the monitor kills the holder
+    /// after it has answered `lxc-start`.
     pub holder: Option<Holder>,
     /// The names of the host ends of the veth pairs.
     pub(super) links: Vec<String>,
@@ -68,8 +68,9 @@ fn pid_one(launch: &Launch, holder: &Holder, mut monitor: UnixStream) -> u8 {
     1
 }
 
-/// The monitor's side of the start. PID 1 first sends its terminals and waits. After that, its
-/// socket closes on exec. At either point it sends an error message instead if it fails.
+/// Runs the monitor's side of the start. PID 1 first sends its terminals and waits. Later its
+/// socket closes when it calls exec. If PID 1 fails at either point, it sends an error message
+/// instead.
 fn follow(
     launch: &Launch,
     pid: Pid,
@@ -96,7 +97,8 @@ fn follow(
     Ok(Running { pid, process, holder: Some(holder), links, terminals, packages })
 }
 
-/// Does what needs the id of PID 1 but must happen before init runs.
+/// Sets up the cgroups, writes the pid file and runs the `start-host` hooks. These steps need the
+/// id of PID 1, and must happen before init runs.
 fn prepare_host(launch: &Launch, pid: i32) -> Result<(), Error> {
     if !launch.spec.cgroup.is_empty() {
         let cgroups = Cgroups::of(&launch.place);

@@ -23,8 +23,9 @@ use crate::i18n::Message;
 use crate::sandbox::inherited::leave_terminal;
 use crate::world::wire::{read_frame, write_frame};
 
-/// Runs the `pre-start` hooks, assigns addresses, mounts unions and volumes, and plans the rest.
-/// Settings that this world cannot apply are added to the notes of the returned spec.
+/// Runs the `pre-start` hooks, assigns addresses, mounts unions and volumes, and plans the
+/// remaining mounts. Settings that this world cannot apply are added to the notes of the returned
+/// spec.
 pub(crate) fn prepare(place: &ContainerDir, mut spec: Spec) -> Result<Launch, Error> {
     hooks::run("pre-start", &spec, Some(&place.config_path()), None)?;
     let mut from_files = Vec::new();

@@ -30,7 +30,8 @@ pub const LXC_PATH: &str = "/var/lib/lxc";
 pub(crate) const DEFAULT_CONFIG_PATH: &str = "/etc/lxc/default.conf";
 /// The size limit of a config or fstab file.
 const LARGEST_CONFIG: u64 = 1 << 20;
-/// The most files that one config may include. It stops files that include each other repeatedly.
+/// The maximum number of files that one config may include. The limit stops files from including
+/// each other over and over.
 const MOST_INCLUDES: usize = 1000;
 
 /// A container's directory.
@@ -59,7 +60,7 @@ impl ContainerDir {
         self.dir().join("config")
     }
 
-    /// Returns the default path of the root file system. The config may name another.
+    /// Returns the default path of the root file system. The config may specify a different path.
     pub fn rootfs(&self) -> String {
         self.dir().join("rootfs").display().to_string()
     }
@@ -98,7 +99,7 @@ impl ContainerDir {
     }
 }
 
-/// Returns N on serverN, whose address is 10.77.1.N, and 1 anywhere else.
+/// Returns N on serverN, whose address is 10.77.1.N. Returns 1 on any other machine.
 pub(super) fn server_number() -> u8 {
     static NUMBER: LazyLock<u8> = LazyLock::new(|| {
         let addresses = Netlink::open().and_then(|netlink| netlink.addresses()).unwrap_or_default();
@@ -136,7 +137,7 @@ pub(crate) fn all(lxcpath: &Path) -> io::Result<Vec<ContainerDir>> {
     Ok(places.filter(ContainerDir::is_defined).collect())
 }
 
-/// Reads a config or fstab file in whatever encoding its editor saved it.
+/// Reads a config or fstab file, whichever text encoding it was saved in.
 pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
     Ok(files::text::read(path, LARGEST_CONFIG)?.text)
 }
@@ -174,8 +175,8 @@ fn included(name: &str) -> Result<Vec<(String, String)>, Error> {
     paths.iter().map(|path| Ok((path.display().to_string(), read_text(path)?))).collect()
 }
 
-/// Returns the text of a shared config file. A distribution's file, such as `debian.common.conf`,
-/// is the same as the general one.
+/// Returns the text of a shared config file. A distribution-specific file, such as
+/// `debian.common.conf`, has the same text as the generic file.
 fn shared(path: &str) -> Option<String> {
     let name = Path::new(path).strip_prefix(SHARED_PATH).ok()?.to_str()?;
     if name == "common.conf.d" || name == "common.conf.d/" {

@@ -35,7 +35,8 @@ pub fn pass_through(master: &OwnedFd, done: BorrowedFd) -> io::Result<()> {
 /// The options of a relay.
 #[derive(Default)]
 pub(crate) struct Relay {
-    /// The control character that, followed by `q`, ends the relay. Typing it twice sends it once.
+    /// The escape character, which is a control character. Typing it and then `q` ends the relay.
+    /// Typing it twice sends it to the container once.
     pub escape: Option<u8>,
     /// A file that receives a copy of the output.
     pub log: Option<File>,
@@ -47,7 +48,7 @@ pub(crate) struct Relay {
 enum Phase {
     Relaying,
     InputEnded,
-    /// `done` is readable, and only pending output remains.
+    /// The `done` descriptor is readable, and only pending output remains to be shown.
     Finishing,
 }
 
@@ -84,7 +85,8 @@ impl Relay {
             if timed_out || has_output && !self.show(master)? {
                 return Ok(());
             }
-            // Input waits while there is output, so that its echo cannot fill the terminal.
+            // Delay input while output is pending, so that the echo of the input cannot fill the
+            // terminal's buffer.
             if has_input && (!has_output || stdin.is_terminal()) {
                 let mut buffer = [0; 1024];
                 let length = nix::unistd::read(stdin.as_fd(), &mut buffer).unwrap_or(0);
@@ -130,7 +132,7 @@ impl Relay {
     }
 }
 
-/// Polls up to four descriptors. Returns for each whether it is ready.
+/// Polls up to four descriptors. Returns whether each one is ready.
 fn wait(fds: &[BorrowedFd], timeout: PollTimeout) -> io::Result<[bool; 4]> {
     let mut fds: Vec<_> = fds.iter().map(|fd| PollFd::new(*fd, PollFlags::POLLIN)).collect();
     while let Err(error) = poll(&mut fds, timeout) {

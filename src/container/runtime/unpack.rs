@@ -2,7 +2,8 @@
 //!
 //! Archives are untrusted. Paths that lead outside the target are refused or skipped, device nodes
 //! and setuid bits are dropped, and the unpacked size is limited. A layer is stored under the
-//! SHA-256 of its uncompressed contents, computed here, so no image can pose as another's layer.
+//! SHA-256 of its uncompressed contents. This module computes that hash itself, so an image cannot
+//! replace a layer of another image.
 
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read};
@@ -47,8 +48,9 @@ impl Drop for Temporary {
     }
 }
 
-/// Verifies the image at `path`, a directory or a tar of one, and unpacks its layers into `store`.
-/// A layer that is already there is verified but not unpacked again.
+/// Verifies the image at `path` and unpacks its layers into `store`. The image is a directory or a
+/// tar archive of a directory. A layer that is already in `store` is verified but not unpacked
+/// again.
 pub(crate) fn image(path: &Path, tag: Option<&str>, store: &Path) -> Result<Unpacked, Error> {
     if path.is_dir() {
         return from_directory(path, tag, store);
@@ -69,7 +71,7 @@ fn from_directory(dir: &Path, tag: Option<&str>, store: &Path) -> Result<Unpacke
     Ok(Unpacked { layers: layers.collect::<Result<_, _>>()?, process: image.process })
 }
 
-/// Finds a file that an image names. It must be a regular file inside the image.
+/// Finds a file that an image refers to. The file must be a regular file inside the image.
 fn resolve(dir: &Path, name: &str) -> Result<Option<PathBuf>, Message> {
     match dir.join(name).canonicalize() {
         Err(_) => Ok(None),
@@ -120,8 +122,8 @@ fn count(total: &mut u64, more: u64) -> io::Result<()> {
     Err(io::Error::other(explain("container-archive-too-large", size(LARGEST_ARCHIVE))))
 }
 
-/// Unpacks a tar archive into a directory. It may be compressed with gzip, or with zstd, xz or
-/// bzip2 if the host has that program.
+/// Unpacks a tar archive into a directory. The archive may be compressed with gzip. It may also be
+/// compressed with zstd, xz or bzip2 if the host has the matching program.
 pub(crate) fn archive(path: &Path, to: &Path) -> Result<(), Error> {
     decompressed(path, |input| {
         extract(input, to).map_err(|why| {
@@ -151,7 +153,7 @@ fn decompressed<T>(
     let result = child.stdout.take().ok_or(io::Error::from(io::ErrorKind::BrokenPipe)).and_then(
         |mut output| {
             let value = consume(&mut output)?;
-            // Read the archive's padding too, or else the program would fail with SIGPIPE.
+            // Read the archive's padding too, or else the decompressor would fail with SIGPIPE.
             io::copy(&mut output.take(LARGEST_METADATA), &mut io::sink())?;
             Ok(value)
         },

@@ -104,7 +104,7 @@ impl Reply {
         Reply::Status("OK".into())
     }
 
-    /// Its approximate size in bytes, for bounding a message.
+    /// Returns the approximate size in bytes, which is used to limit the size of a message.
     pub fn size(&self) -> usize {
         match self {
             Reply::Status(text) | Reply::Error(text) => 8 + text.len(),
@@ -120,7 +120,7 @@ impl Reply {
 }
 
 impl Write {
-    /// Returns the command that adds `by` to the number in `key`.
+    /// Returns the command that adds the amount `by` to the number stored at `key`.
     pub(crate) fn add(key: Bytes, by: i64) -> Self {
         if by == 1 { Write::Incr(key) } else { Write::Add(key, by) }
     }
@@ -133,7 +133,7 @@ impl Write {
         }
     }
 
-    /// Returns the approximate size of its keys and values in bytes.
+    /// Returns the approximate size of the command's keys and values in bytes.
     pub fn size(&self) -> usize {
         match self {
             Write::Set { key, value }
@@ -204,7 +204,7 @@ impl Command {
         }
     }
 
-    /// Returns the approximate size of its keys and values in bytes.
+    /// Returns the approximate size of the command's keys and values in bytes.
     pub fn size(&self) -> usize {
         match self {
             Command::Write(write) => write.size(),
@@ -236,7 +236,8 @@ fn set(key: &Bytes, value: &Bytes, options: &[Bytes]) -> Result<Write, ParseErro
     Ok(Write::set(copy(key), copy(value), condition, get))
 }
 
-/// Copies a word. A parsed word shares the whole network buffer, which the log must not keep alive.
+/// Copies a word. A parsed word holds a reference to the whole network buffer, and the log must not
+/// keep that buffer alive.
 fn copy(word: &Bytes) -> Bytes {
     Bytes::copy_from_slice(word)
 }
@@ -252,7 +253,8 @@ pub(super) fn integer(text: &[u8]) -> Option<i64> {
     (number.to_string() == text).then_some(number)
 }
 
-/// Shows the command as a user would type it, with long words shortened and controls escaped.
+/// Shows the command as a user would type it, with long words shortened and control characters
+/// escaped.
 impl fmt::Display for Write {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -9,7 +9,8 @@
 //! Clients do not announce the end of a session, so the table keeps only the [`SESSIONS`] most
 //! recently used ones. Eviction depends only on the log, so all replicas evict the same sessions. A
 //! request from an evicted session could be a duplicate, so it is refused (thesis, §6.3). Each node
-//! numbers its sessions in increasing order, which distinguishes evicted sessions from new ones.
+//! numbers its sessions in increasing order, so the state machine can distinguish an evicted
+//! session from a new one.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +29,8 @@ pub const SESSIONS: usize = 16_384;
 pub const FORGOTTEN: &str =
     "ERR this session expired because too many newer connections have written; reconnect";
 
-/// The size limit of an array reply. A short command can name a large value many times.
+/// The size limit of an array reply. It is needed because a short command can request a large value
+/// many times.
 const MAX_ARRAY: usize = 64 << 20;
 
 /// The replicated state machine.
@@ -37,7 +39,8 @@ pub struct Machine {
     applied: Index,
     map: BTreeMap<Bytes, Bytes>,
     sessions: BTreeMap<ClientId, Session>,
-    /// The sessions by the index of their latest request. The first one is evicted next.
+    /// The sessions, ordered by the log index of their latest request. The first session is evicted
+    /// next.
     used: BTreeMap<Index, ClientId>,
     /// The highest evicted session id of each node. Version 1 snapshots lack this field.
     #[serde(default)]
@@ -70,7 +73,8 @@ impl Machine {
         Some((request.id, self.once(request)?))
     }
 
-    /// Returns the stored reply to an applied request, until the client is known to have it.
+    /// Returns the stored reply to an applied request. A reply is stored until the client is known
+    /// to have received it.
     pub fn reply_of(&self, id: RequestId) -> Option<&Reply> {
         self.sessions.get(&id.client)?.replies.get(&id.serial)
     }

@@ -67,8 +67,9 @@ impl Node {
         self.send(candidate, Rpc::RequestVoteReply { term: self.current_term, vote_granted });
     }
 
-    /// Returns the reason to refuse a vote, if any: the term is stale (§5.1), another candidate has
-    /// this node's vote (§5.2), or the candidate's log is less up-to-date than ours (§5.4.1).
+    /// Returns the reason to refuse a vote, if any: the term is stale (§5.1), this node has already
+    /// voted for another candidate (§5.2), or the candidate's log is less up-to-date than ours
+    /// (§5.4.1).
     fn reason_to_refuse(
         &self,
         candidate: &str,

@@ -37,8 +37,9 @@ impl Node {
     }
 
     /// Returns the round to put in the reply to a request from `term`. A request from an earlier
-    /// term gets 0. Its sender may be the leader again and count rounds from 1, and must not take
-    /// this reply as confirmation of its new leadership.
+    /// term gets round 0. The sender may have been elected again since then, and it numbers its
+    /// rounds from 1 in each term. It must not mistake this reply for confirmation of its new
+    /// leadership.
     pub(super) fn echo(&self, term: Term, round: u64) -> u64 {
         if term == self.current_term { round } else { 0 }
     }
@@ -78,10 +79,10 @@ impl Node {
         AppendOutcome::Matched(last_new)
     }
 
-    /// Returns the index at which the leader should retry if the logs disagree at `index`. That is
-    /// one past the end of a log that is too short, or the first entry of the conflicting term,
-    /// which lets the leader skip the whole term (§5.3). Compacted entries are committed, so they
-    /// always agree.
+    /// Returns the index at which the leader should retry if the logs disagree at `index`. If this
+    /// log is too short, that is one past its end. Otherwise it is the first entry of the
+    /// conflicting term, which lets the leader skip the whole term (§5.3). Compacted entries are
+    /// committed, so they always agree.
     fn disagreement(&self, index: Index, term: Term) -> Option<Index> {
         match self.log.term_at(index) {
             Some(own) if own == term => None,

@@ -22,7 +22,8 @@ pub(super) struct Leader {
 
 impl Node {
     /// "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server" (Figure
-    /// 2); here with the no-op that §8 has a leader commit "at the start of its term".
+    /// 2). Here these RPCs carry the no-op entry that a leader must commit "at the start of its
+    /// term" (§8).
     pub(super) fn become_leader(&mut self) {
         let last = self.log.last_index();
         let progress =

@@ -63,7 +63,8 @@ enum State {
     Leader(Leader),
 }
 
-/// The operation needs a leader, and this node is not one. Contains the known leader, if any.
+/// The error for an operation that needs the leader when this node is not the leader. Contains the
+/// known leader, if any.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("not the leader (which is {})", .0.as_deref().unwrap_or("unknown"))]
 pub struct NotLeader(pub Option<NodeName>);
@@ -335,7 +336,7 @@ impl Node {
         &self.log
     }
 
-    /// The snapshot before the log.
+    /// Returns the snapshot that precedes the log, if any.
     pub fn snapshot(&self) -> Option<&Snapshot> {
         self.snapshot.as_ref()
     }

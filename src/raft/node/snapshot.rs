@@ -20,7 +20,7 @@ impl Node {
     }
 
     /// Sends the next chunk that the follower needs (Figure 13). If a newer snapshot has replaced
-    /// the one being sent, starts again with the newer one.
+    /// the one being sent, restarts the transfer with the newer snapshot.
     pub(super) fn send_chunk(&mut self, peer: &str) {
         let (State::Leader(leader), Some(snapshot)) = (&self.state, &self.snapshot) else { return };
         let Some(Mode::Snapshot { index, received }) =

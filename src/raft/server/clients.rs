@@ -68,7 +68,7 @@ impl Batches {
     }
 }
 
-/// Accepts client connections and gives them the session ids after `session`.
+/// Accepts client connections and gives them consecutive session ids, starting after `session`.
 pub async fn accept(listener: TcpListener, session: u64, inbox: mpsc::Sender<Input>) {
     for session in session + 1.. {
         let stream = loop {
@@ -135,7 +135,8 @@ impl Session {
     /// Answers every complete request in `input`.
     async fn answer_all(&mut self, input: &mut BytesMut) -> Result<(), Close> {
         loop {
-            // HELLO changes the protocol, but earlier requests are answered in the earlier one.
+            // HELLO changes the protocol version, but requests before it are answered in the old
+            // version.
             let protocol = self.connection.protocol();
             let action = match resp::next_request(input) {
                 Ok(Some(words)) if words.is_empty() => continue,
@@ -178,7 +179,8 @@ impl Session {
         Ok(())
     }
 
-    /// Returns true if the command can join the batch, which has either only writes or only reads.
+    /// Returns true if the command can join the batch. A batch has either only writes or only
+    /// reads.
     fn fits_batch(&self, command: &Command) -> bool {
         let is_write = |command: &Command| matches!(command, Command::Write(_));
         self.batch.last().is_none_or(|last| is_write(last) == is_write(command))
@@ -216,7 +218,8 @@ impl Session {
         Ok(wait.await.map_err(|_| Close)?.into_iter().map(reply).collect())
     }
 
-    /// Writes a reply to the output. An evicted session cannot be used again, so it is closed.
+    /// Writes a reply to the output. An evicted session cannot be used again, so its connection is
+    /// closed.
     fn put(&mut self, protocol: resp::Protocol, reply: &Reply) -> Result<(), Close> {
         protocol.encode(&mut self.output, reply);
         if matches!(reply, Reply::Error(text) if text == FORGOTTEN) { Err(Close) } else { Ok(()) }

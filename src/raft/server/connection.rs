@@ -15,7 +15,8 @@ use crate::raft::message::ClientId;
 pub(super) enum Action {
     /// Pass the command to the replica.
     Submit(Command),
-    /// Pass a transaction to the replica, and complete its reply with the slots.
+    /// Pass a transaction to the replica, and merge its reply with the replies already in the
+    /// slots.
     Exec(Command, Slots),
     Reply(Reply),
     Map(Vec<(&'static str, Reply)>),
@@ -25,7 +26,8 @@ pub(super) enum Action {
     Close(Reply),
 }
 
-/// One slot per queued command: its reply if that is already known, as for PING, or else `None`.
+/// One slot per queued command. A slot holds the command's reply if that is already known, as it is
+/// for PING. Otherwise the slot is `None`.
 #[derive(Default)]
 pub(super) struct Slots(Vec<Option<Reply>>);
 
@@ -70,8 +72,8 @@ impl Connection {
         let name = lower(&words[0]);
         match (&name[..], words.len()) {
             ("quit", _) => Action::Close(Reply::ok()),
-            // A web page can make a browser send HTTP to this port. Its body must not run as inline
-            // commands.
+            // A web page can make a browser send an HTTP request to this port. The request's body
+            // must not run as inline commands.
             ("post" | "host:", _) => Action::Close(error("ERR this port speaks RESP, not HTTP")),
             ("multi", 1) if self.transaction.is_some() => {
                 Action::Reply(error("ERR MULTI calls can not be nested"))
@@ -198,7 +200,8 @@ impl Transaction {
                 self.commands.push(command);
                 None
             }
-            // Redis detects these two only when it runs the command, and still runs the others.
+            // Redis detects these two errors only when it runs the command, and still runs the
+            // other commands of the transaction.
             Some(Err(why @ (ParseError::Syntax | ParseError::NotAnInteger))) => Some(error(why)),
             Some(Err(why)) => return Err(error(why)),
             None if matches!(name, "info" | "hello" | "client" | "config" | "command") => {

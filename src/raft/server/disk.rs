@@ -32,8 +32,9 @@ const FILE: &str = "raft.wal";
 /// The file of format version 1, and its name after it has been converted.
 const V1_FILE: &str = "raft.redb";
 const V1_BACKUP: &str = "raft.redb.migrated";
-/// The start of the file, followed by the format version in eight bytes. Version 2 has no header
-/// and starts with the length of its first record, which can never be this large.
+/// The first bytes of the file. The format version follows in eight bytes. A version 2 file has no
+/// header and starts with the length of its first record, which is never large enough to be
+/// mistaken for these bytes.
 const MAGIC: &[u8; 8] = b"RAFT-WAL";
 /// The size of a record's header: its length and its checksum, eight bytes each.
 const HEAD: usize = 16;
@@ -252,7 +253,7 @@ fn read_v1(path: &Path) -> Result<Option<Saved>, Error> {
         Err(e) if e.kind() == ErrorKind::NotFound => return Ok(None),
         opened => opened.map_err(|e| storage(path, e))?,
     };
-    // A running node of that release locks the file, not the directory.
+    // A running node that uses format version 1 locks the file, not the directory.
     if let Err(fs::TryLockError::WouldBlock) = opened.try_lock_shared() {
         return Err(Error::InUse(path.into()));
     }
@@ -267,8 +268,8 @@ fn read_v1(path: &Path) -> Result<Option<Saved>, Error> {
 
 /// Completes a migration by renaming the version 1 file, once `raft.wal` durably holds `saved`.
 ///
-/// If the two files differ, a release that ignored the version 1 file has started a second history
-/// in this directory. The node continues that history, and reports the unused file.
+/// If the two files differ, a release that ignored the version 1 file has started a new log in this
+/// directory. The node continues with the new log, and reports that the version 1 file is unused.
 fn retire_v1(path: &Path, saved: &Saved) -> Result<(), Error> {
     let old = path.join(V1_FILE);
     let is_same = |v1: &Saved| {
@@ -361,7 +362,8 @@ mod tests {
         );
     }
 
-    /// Only one process can open a directory at a time, and only under the owner's name.
+    /// Only one process can open a directory at a time, and only with the name of the node that
+    /// owns it.
     #[test]
     fn a_directory_belongs_to_one_node() {
         let directory = tempfile::tempdir().expect("a directory");

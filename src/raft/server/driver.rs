@@ -170,7 +170,8 @@ impl<I: Io> Driver<I> {
         }
     }
 
-    /// Returns when to wake up: at the node's next timer, or at the next tick if clients wait.
+    /// Returns when to wake up: at the node's next timer, or at the next tick if clients are
+    /// waiting.
     fn next_wake(&mut self) -> Option<Instant> {
         let ticks = if self.replica.waiting() > 0 { 1 } else { self.replica.node().ticks_left() };
         self.clock.after(ticks)

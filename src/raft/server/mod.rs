@@ -6,8 +6,8 @@
 //! * [`disk`]: stable storage in one file. A separate thread does the fsync while the sockets are
 //!   still being read, and inputs that arrive meanwhile share the next fsync (group commit).
 //! * `legacy`: reads the storage format of the first release.
-//! * `peers`: connections between nodes. A peer that is down or hangs loses its messages, but never
-//!   blocks this node.
+//! * `peers`: connections between nodes. Messages to a peer that is down or hung are dropped, so a
+//!   peer never blocks this node.
 //! * [`clients`]: the client port. `resp` is its wire format, and `connection` handles the commands
 //!   that do not reach the state machine.
 //! * [`clock`]: produces ticks at the world's speed, and can be frozen.
@@ -142,7 +142,8 @@ fn first_session(options: &Options, life: u64) -> u64 {
     ((rank & 0xFF) << 24 | (life & 0xFF_FFFF)) << 32
 }
 
-/// Connects to the keeper. Routing requests go to the peer connections, all others to the driver.
+/// Connects to the keeper. The keeper's routing requests go to the peer connections, and its other
+/// requests go to the driver.
 fn reporter(
     options: &Options,
     inbox: &mpsc::Sender<driver::Input>,

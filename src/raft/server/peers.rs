@@ -3,7 +3,7 @@
 //! Each node opens its own connection to every other node, so a connection carries messages in one
 //! direction: first a [`Dial`] that names both ends, then [`Envelope`]s. Each peer has a task with
 //! a bounded queue. A message is dropped if the queue is full or the peer is down. Raft tolerates
-//! lost messages, and this way a peer never blocks the node.
+//! lost messages, and dropping them ensures that a peer never blocks the node.
 //!
 //! Messages go directly to the peer, or through the keeper's link switch when the keeper requests
 //! that. The switch reports the messages that pass through it. For a direct connection, this module
@@ -207,7 +207,8 @@ impl PeerLink {
         written
     }
 
-    /// Detects a closed connection. The peer never writes to it, so readable means closed.
+    /// Detects a closed connection. The peer never writes to this connection, so the socket becomes
+    /// readable only when the peer closes it.
     fn detect_close(&mut self) {
         let ended = |stream: &TcpStream| {
             !stream.try_read(&mut [0; 1]).is_err_and(|e| e.kind() == std::io::ErrorKind::WouldBlock)

@@ -7,7 +7,8 @@ use bytes::{BufMut, Bytes, BytesMut};
 
 use crate::raft::kv::Reply;
 
-/// The size limit of a command or transaction. It is smaller than a frame between nodes.
+/// The size limit of a command or transaction. It is smaller than the size limit of a frame sent
+/// between nodes.
 pub(super) const MAX_COMMAND: usize = 8 << 20;
 /// The size limit of an inline command, as in Redis.
 const MAX_INLINE: usize = 64 << 10;
@@ -105,7 +106,8 @@ pub(crate) fn split_words<T: Copy + Into<char>>(
     quote.is_none().then_some(words)
 }
 
-/// The protocol version of a connection. For our replies, the two differ only in nil and maps.
+/// The protocol version of a connection. For our replies, RESP2 and RESP3 differ only in how they
+/// encode nil and maps.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Protocol {
     Resp2 = 2,
@@ -116,7 +118,8 @@ impl Protocol {
     pub fn encode(self, output: &mut BytesMut, reply: &Reply) {
         match reply {
             Reply::Status(text) => line(output, b'+', text),
-            // An error can quote the client's words, which must not end the line.
+            // An error can quote the client's input, and a line break in that input must not end
+            // the reply.
             Reply::Error(text) => line(output, b'-', &text.replace(['\r', '\n'], " ")),
             Reply::Integer(number) => line(output, b':', &number.to_string()),
             Reply::Bulk(None) if self == Protocol::Resp3 => line(output, b'_', ""),

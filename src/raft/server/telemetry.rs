@@ -27,12 +27,14 @@ const MAX_INPUTS: usize = 50;
 pub struct Telemetry {
     name: NodeName,
     reporter: Reporter,
-    /// The latest state change or commit. It is recorded as the cause of unprompted messages.
+    /// The latest state change or commit. It is recorded as the cause of messages that have no
+    /// other cause.
     last_change: Option<EventId>,
     /// Whether detail mode is on, and whether an observer has requested it.
     detail: bool,
     wanted: bool,
-    /// The start of the current window, its input count, and whether the previous one overflowed.
+    /// The start of the current time window, the number of inputs in it, and whether the previous
+    /// window had too many inputs.
     window: (Instant, usize, bool),
     /// The description of the last message of each kind sent to each peer.
     last_sent: BTreeMap<(NodeName, &'static str), String>,

@@ -35,8 +35,9 @@ pub fn open_branch(path: &str, target: Option<&Path>) -> Result<Candidate<RealBr
     Ok(Candidate { branch, path: full.to_string_lossy().into_owned() })
 }
 
-/// Returns the directories that must appear empty in a branch: the union's own mount point and, for
-/// `/`, the kernel's file systems and the other unions, which could lead back to this one.
+/// Returns the directories that must appear empty in a branch. These include the union's own mount
+/// point. If the branch is `/`, they also include the kernel's file systems and the other unions,
+/// which could lead back to this union.
 fn masked_directories(branch: &Path, target: Option<&Path>) -> Vec<PathBuf> {
     let mut masked = Vec::from_iter(target.filter(|t| t.starts_with(branch)).map(Path::to_owned));
     if branch == Path::new("/") {
@@ -81,7 +82,7 @@ pub(super) fn kernel_words(options: &Options) -> impl Iterator<Item = &'static s
     MOUNT_FLAGS.iter().map(|(word, _)| *word).filter(|word| options.has(word))
 }
 
-/// The kernel's mount flags of an option list.
+/// Returns the kernel's mount flags for an option list.
 fn mount_flags(options: &Options) -> libc::c_ulong {
     let read_only = options
         .own

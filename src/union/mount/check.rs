@@ -1,7 +1,7 @@
 //! Checks a branch directory for problems, as AUFS's `auchk` does. It changes nothing.
 //!
-//! It finds invalid whiteouts and the leftovers of a union that was killed. On a branch that is in
-//! use, a copy-up in progress and live pseudo-links are reported too.
+//! It finds invalid whiteouts and the files left behind when a union's process was killed. On a
+//! branch that is in use, a copy-up in progress and live pseudo-links are reported too.
 
 use std::ffi::OsStr;
 use std::fs;

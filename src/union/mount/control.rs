@@ -34,15 +34,15 @@ pub enum Asked {
         /// The caller's working directory.
         cwd: String,
     },
-    /// Turn pseudo-links into real links before an unmount.
+    /// Turn pseudo-links into real hard links before an unmount.
     Flush,
 }
 
 /// Success, or the errno that mount(2) would return and a message.
 type Response = Result<(), (i32, String)>;
 
-/// Returns the directory for control sockets: under `/run` in a world, and otherwise a private
-/// directory of the user.
+/// Returns the directory for control sockets. In a world it is under `/run`. Elsewhere it is a
+/// directory that is private to the user.
 pub fn directory() -> PathBuf {
     let world = Path::new("/run/terrarium/union");
     if world.parent().is_some_and(Path::is_dir)
@@ -74,7 +74,8 @@ pub fn ask(target: &Path, asked: &Asked) -> Result<(), Refused> {
     response.map_err(|(errno, why)| Refused::new(Errno::from_raw(errno), why))
 }
 
-/// How long an unmount waits for the daemon, which keeps running if the union has other mounts.
+/// How long an unmount waits for the daemon to exit. The daemon keeps running if the union is still
+/// mounted elsewhere.
 const EXIT_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Connects to the daemon of the mount at `target`, if it is a union and its socket is visible.

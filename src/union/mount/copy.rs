@@ -18,7 +18,7 @@ pub fn content(from: &OwnedFd, to: &OwnedFd, size: u64) -> Result<()> {
     if size == 0 {
         return Ok(());
     }
-    // SAFETY: two open files.
+    // SAFETY: both descriptors are open files, and the call takes no pointers.
     let cloned = unsafe { libc::ioctl(to.as_raw_fd(), FICLONE, from.as_raw_fd()) } == 0;
     if !cloned {
         data(from, to, end)?;

@@ -5,9 +5,10 @@
 //! handle and name) and its *key* (device and inode number), and opens the directory on demand. At
 //! most [`limit`] directories stay open; a clock algorithm closes those not recently used.
 //!
-//! When the union renames a directory, it updates the location ([`Held::moved`]). Before it removes
-//! one, it pins the descriptor ([`Held::keep`]). A directory that was renamed directly in the
-//! branch is no longer at its location, so it gives `ESTALE` and is looked up again.
+//! When the union renames a directory, it updates the location ([`Held::moved`]). Before the union
+//! removes a directory, it pins the descriptor ([`Held::keep`]). A directory that was renamed
+//! directly in the branch is no longer at its location, so it gives `ESTALE` and is looked up
+//! again.
 
 use parking_lot::Mutex;
 use std::collections::VecDeque;
@@ -27,20 +28,21 @@ pub type Dir = Arc<Held>;
 
 /// A directory of a branch.
 pub struct Held {
-    /// Its last known parent and name. `None` for a branch's root, which is always open.
+    /// The directory's last known parent and name. `None` for a branch's root, which is always
+    /// open.
     location: Mutex<Option<(Dir, OsString)>>,
     /// The expected key. If it is not known in advance, it is recorded at the first open.
     key: Mutex<Option<Key>>,
     fd: Mutex<Option<Arc<OwnedFd>>>,
-    /// Whether it was used since the pool last considered closing it.
+    /// Whether the descriptor was used since the pool last considered closing it.
     used: AtomicBool,
-    /// Whether it must stay open.
+    /// Whether the descriptor must stay open.
     pinned: AtomicBool,
     pool: Arc<Pool>,
 }
 
 impl Held {
-    /// The top of a branch.
+    /// Returns a handle for the root directory of a branch.
     pub fn top(fd: OwnedFd) -> Dir {
         static POOL: OnceLock<Arc<Pool>> = OnceLock::new();
         let new = || {
@@ -53,7 +55,8 @@ impl Held {
         Arc::new(Self { location: Mutex::new(None), key: Mutex::new(None), fd, used, pinned, pool })
     }
 
-    /// Returns a handle for `name` in `parent`. Opening it later checks that it has this key.
+    /// Returns a handle for `name` in `parent`. When the directory is opened later, its key is
+    /// checked against `key`.
     pub fn below(parent: &Dir, name: &OsStr, key: Option<Key>) -> Dir {
         let location = Mutex::new(Some((parent.clone(), name.to_owned())));
         let (used, pinned) = (AtomicBool::new(true), AtomicBool::new(false));
@@ -98,7 +101,7 @@ impl Held {
         if *known.get_or_insert(found) == found { Ok(()) } else { Err(Errno::ESTALE) }
     }
 
-    /// Opens it and keeps it open: it is about to lose its name.
+    /// Opens the directory and keeps it open, because it is about to lose its name.
     pub fn keep(self: &Arc<Self>) {
         self.pinned.store(true, Relaxed);
         let _ = self.fd();
@@ -206,7 +209,7 @@ mod tests {
     use super::*;
     use std::fs;
 
-    /// Closes a handle as the pool closes an unused one.
+    /// Closes a handle in the same way that the pool closes an unused handle.
     fn close(held: &Dir) {
         held.rest();
         assert!(held.rest() && held.fd.lock().is_none(), "closed at the second look");

@@ -79,7 +79,7 @@ impl Watcher {
         foreign
     }
 
-    /// `info` is one record: type, length, file system, file handle, name.
+    /// Handles one event. `info` is a record of type, length, file system id, file handle and name.
     fn handle_one(
         &self,
         info: &[u8],
@@ -137,8 +137,8 @@ fn u32_at(bytes: &[u8], at: usize) -> u32 {
     bytes.get(at..at + 4).map_or(0, |b| u32::from_ne_bytes(b.try_into().unwrap_or_default()))
 }
 
-/// Returns the directory whose merge an event may have changed: one that was created or removed, or
-/// whose whiteout or opaque marker was.
+/// Returns the directory that may have to be merged again after an event. That is the case if the
+/// directory itself, its whiteout or its opaque marker was created or removed.
 fn regrouped(node: &Arc<Node<RealBranch>>, name: &OsStr, mask: u64) -> Option<Named> {
     if mask & NAMES == 0 {
         return None;

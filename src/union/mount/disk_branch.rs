@@ -334,7 +334,7 @@ fn chmod(at: At<'_, RealBranch>, mode: u32) -> Result<()> {
             }
         };
         match Errno::result(name.with_nix_path(call)?) {
-            // Callers never ask this of a symbolic link.
+            // Callers never change the mode of a symbolic link.
             Err(Errno::ENOSYS) => fchmodat(dir, name, bits, FchmodatFlags::FollowSymlink),
             done => done.map(drop),
         }

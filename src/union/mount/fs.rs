@@ -1,10 +1,11 @@
 //! Translates FUSE requests into union operations, and decides what the kernel may cache. File
 //! content is handled in `read_write`, and directories in `listing`.
 //!
-//! **Opens stay in the kernel.** If the first branch is writable, no option needs to see opens, and
-//! the kernel supports it, `open` and `opendir` are answered once with `ENOSYS`. After that an open
-//! costs nothing, and reading a cached file needs no request. The union needs no file handles: it
-//! finds a file by its inode number, and keeps an unlinked file until the kernel forgets it.
+//! **Opens stay in the kernel.** The daemon answers the first `open` and `opendir` with `ENOSYS`,
+//! which makes the kernel stop sending them. It does this if the kernel supports it, the first
+//! branch is writable, and no option requires the daemon to see opens. After that an open costs
+//! nothing, and reading a cached file needs no request. The union needs no file handles: it finds a
+//! file by its inode number, and keeps an unlinked file until the kernel forgets it.
 //!
 //! **Cache timeouts.** With `udba=none` and `udba=notify`, the kernel caches names, missing names
 //! and attributes for an hour, and the watcher invalidates them. With `udba=reval` it caches none.
@@ -106,8 +107,8 @@ impl UnionFs {
         self.union().make(&self.node(parent)?, name, new, &caller(req, umask))
     }
 
-    /// Runs `job`, on a new thread if it must first copy up a large file, so that it does not block
-    /// other requests.
+    /// Runs `job`. If the job must first copy up a large file, it runs on a new thread so that it
+    /// does not block other requests.
     pub(super) fn aside(&self, node: &Arc<Node<RealBranch>>, job: impl FnOnce() + Send + 'static) {
         if !self.is_long(node) {
             return job();
@@ -115,7 +116,7 @@ impl UnionFs {
         std::thread::spawn(job);
     }
 
-    /// Changes one object and replies, on a new thread if that needs a long copy-up.
+    /// Changes one object and replies. Uses a new thread if the change needs a long copy-up.
     fn change(
         &self,
         ino: INodeNo,
@@ -228,7 +229,8 @@ impl Filesystem for UnionFs {
             Ok(found)
         });
         match looked {
-            // Such a kernel would evict a negative entry that has become a mount point.
+            // A kernel that cannot expire names would have to evict a negative entry, even one that
+            // has since become a mount point. Do not let it cache the entry.
             Err(Errno::ENOENT) if !self.kernel.can_expire() => reply.error(FuseErrno::ENOENT),
             Err(Errno::ENOENT) => match self.shared.absent_ttl(parent.0, name) {
                 Duration::ZERO => reply.error(FuseErrno::ENOENT),
@@ -623,7 +625,7 @@ impl Filesystem for UnionFs {
     ) {
         let found = self.node(ino).and_then(|node| {
             let file = self.union().opened(&node, false)?;
-            // SAFETY: numbers only.
+            // SAFETY: the call takes no pointers.
             Errno::result(unsafe { libc::lseek(file.as_raw_fd(), offset, whence) })
         });
         match found {

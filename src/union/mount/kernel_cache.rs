@@ -1,8 +1,8 @@
 //! Invalidates the kernel's caches from a separate thread. A page that is being filled stays locked
-//! until we reply, so the threads that serve requests must not wait for it.
+//! until we reply, so the threads that serve requests must not wait for an invalidation.
 //!
 //! **New files with `direct_create`** are written with `FOPEN_DIRECT_IO`. This saves one copy of
-//! the data, and the `security.capability` request before the first write. Other readers and
+//! the data, and avoids the `security.capability` request before the first write. Other readers and
 //! mappings still use the page cache. If the kernel may have cached pages of such a file
 //! ([`Node::paged`]), a write is answered only after the changed pages have been invalidated.
 //!
@@ -10,10 +10,10 @@
 //! close until then. The mounting process therefore opens a fake file ([`learn`]), which
 //! [`super::fs`] serves for this purpose.
 //!
-//! **Listings.** A read invalidates the cached access time, so the next `stat` of that object is a
-//! request. When this has happened to many entries of a directory, its cached listing is
-//! invalidated. The next reader then gets a few hundred entries with their attributes per request.
-//! The same is done when listed names are being looked up one by one.
+//! **Listings.** A read invalidates the cached access time, so the next `stat` of that object sends
+//! a request to the daemon. When this has happened to many entries of a directory, its cached
+//! listing is invalidated. The next reader then gets a few hundred entries with their attributes
+//! per request. The same is done when listed names are being looked up one by one.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -35,12 +35,13 @@ pub const PROBE: &str = ".wh..wh.open";
 /// The fake file's inode number, which no node has.
 pub const PROBE_INO: u64 = u64::MAX - 1;
 
-/// Lets the kernel learn that opens need no request. An error only means that they do need one.
+/// Opens the fake file, so that the kernel learns that opens need no request. An error is harmless:
+/// it only means that opens do need a request.
 pub fn learn(target: &Path) {
     let _ = std::fs::File::open(target.join(PROBE));
 }
 
-/// The number of single requests for a directory's entries after which its listing is invalidated.
+/// A directory's cached listing is invalidated after this many requests for its individual entries.
 const SINGLY: u32 = 16;
 
 enum Job {

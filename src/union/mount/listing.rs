@@ -15,9 +15,10 @@ use crate::union::Node;
 use crate::union::branch::{Kind, Result};
 use crate::union::merged_listing::FIRST_COOKIE;
 
-/// A directory with more names than this is large. Its first reply has attributes for at most
-/// [`SAMPLE`] files. If the reader uses them, the kernel requests attributes for the remaining
-/// names too. A reader that only wants names does not pay for attributes or for watching them.
+/// A directory with more names than this is treated as large. The first reply for a large directory
+/// has attributes for at most [`SAMPLE`] files. If the reader uses those attributes, the kernel
+/// requests attributes for the remaining names too. A reader that wants only names avoids the cost
+/// of fetching attributes and of watching the files.
 const LARGE: usize = 500;
 const SAMPLE: usize = 4;
 
@@ -30,7 +31,7 @@ impl UnionFs {
         }
     }
 
-    /// Fills one reply of a directory: `.` and `..` first, then the listing from the cookie on.
+    /// Fills one READDIR reply: `.` and `..` first, then the listing, starting at the cookie.
     pub(super) fn fill(
         &self,
         ino: INodeNo,

@@ -19,7 +19,8 @@ use crate::union::branch::{Errno, Key, Result};
 pub(super) struct Masks(RwLock<Vec<Mask>>);
 
 struct Mask {
-    /// The parent's key matches under every path that leads to it, including bind mounts.
+    /// The parent is identified by its key, which is the same for every path that leads to it,
+    /// including bind mounts.
     parent: Key,
     name: OsString,
     empty: Dir,

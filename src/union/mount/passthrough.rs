@@ -1,19 +1,19 @@
 //! The `passthrough` option: the kernel reads and writes branch files without the daemon.
 //!
-//! This uses `FUSE_PASSTHROUGH` (Linux 6.9) and needs the host's root. Reads and writes are as fast
-//! as on the branch, but every open becomes a request, so it is not the default.
+//! This uses `FUSE_PASSTHROUGH` (Linux 6.9) and requires root privileges on the host. Reads and
+//! writes are as fast as on the branch, but every open becomes a request, so it is not the default.
 //!
-//! **Which files.** Only files that will not be copied up while they are open: those on a writable
-//! branch, and all files of a union without a writable branch. Set-id files and files on a branch
-//! with copy-on-open are excluded.
+//! **Which files.** Passthrough applies only to files that will not be copied up while they are
+//! open: those on a writable branch, and all files of a union without a writable branch. Set-id
+//! files and files on a branch with copy-on-open are excluded.
 //!
 //! **The kernel's rules.** All opens of an inode must share one backing file, and an inode cannot
 //! have passthrough opens and cached opens at the same time. Opens are therefore counted, and a new
-//! one is answered like the existing ones.
+//! open uses the same mode as the existing opens.
 //!
 //! **While a file is open,** its branch cannot be removed or change its permission, and a rename or
-//! link to another branch fails with `EXDEV`. The watcher ignores writes to it: they come from
-//! another process, but are not direct changes.
+//! link to another branch fails with `EXDEV`. The watcher ignores writes to the file. They appear
+//! to come from another process, but they went through the union and so are not direct changes.
 
 use std::collections::HashMap;
 use std::io;
@@ -42,14 +42,14 @@ pub(super) const CACHED: FileHandle = FileHandle(0);
 #[derive(Default)]
 struct Opens {
     count: u32,
-    /// The file that they share, or `None` if they use the page cache.
+    /// The backing file that the opens share, or `None` if they use the page cache.
     backing: Option<Backing>,
 }
 
 struct Backing {
     id: Arc<BackingId>,
     file: Arc<OwnedFd>,
-    /// Whether the watcher is ignoring writes to it.
+    /// Whether the watcher is ignoring writes to the file.
     ignored: bool,
 }
 
@@ -60,8 +60,8 @@ pub(super) struct Passthrough {
 }
 
 impl Passthrough {
-    /// Requests the feature in the handshake. A branch on a stacked file system needs a second
-    /// level.
+    /// Requests passthrough in the FUSE handshake. If a branch is on a stacked file system
+    /// (overlayfs or FUSE), also requests a stack depth of two.
     pub fn request(&self, config: &mut KernelConfig, union: &RealUnion) {
         let is_stacked = |member: &Arc<Member<RealBranch>>| {
             let kind = statfs(&member.path[..]).map(|fs| fs.filesystem_type());
@@ -130,7 +130,7 @@ impl Passthrough {
         true
     }
 
-    /// Returns true if a file on a selected branch is open with passthrough.
+    /// Returns true if a file is open with passthrough on a branch for which `select` returns true.
     pub fn is_open_on(
         &self,
         union: &RealUnion,

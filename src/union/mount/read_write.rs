@@ -1,8 +1,8 @@
 //! File content: read, write and `copy_file_range`.
 //!
 //! A request that must first copy up a large file continues on a new thread, so that it does not
-//! block others. A write by an ordinary user clears the set-id bits. The kernel leaves that to us
-//! but caches the mode, so its attributes are invalidated before the reply.
+//! block others. A write by an ordinary user clears the set-id bits. The kernel leaves that to the
+//! daemon but caches the mode, so the file's cached attributes are invalidated before the reply.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ thread_local! {
 }
 
 impl UnionFs {
-    /// Whether changing an object begins with the copy-up of a big file.
+    /// Returns true if a large file must be copied up before the object can be changed.
     pub(super) fn is_long(&self, node: &Arc<Node<RealBranch>>) -> bool {
         self.union().to_copy(node) >= LONG_COPY
     }

@@ -81,13 +81,14 @@ fn check(opt: &Opt, shared: &Shared, open: &Opener<'_, RealBranch>) -> Result<()
         Opt::Mod(_, permission) => vec![Some(*permission)],
         _ => return Ok(()),
     };
-    // Once opens stay in the kernel, the daemon can never see them again.
+    // Once the kernel handles opens by itself, it never sends them to the daemon again.
     for mode in permissions.iter().flatten().filter_map(|permission| permission.copy_on_open) {
         if shared.no_open.load(Relaxed) || mode == CopyOnOpen::All && shared.no_opendir {
             return Err(mount_only("+coo_reg/+coo_all/+moo"));
         }
     }
-    // A file that is open with passthrough cannot follow a copy-up, so none may become necessary.
+    // A file that is open with passthrough cannot switch to a new copy, so refuse any change that
+    // could require a copy-up.
     let Some(passthrough) = &shared.passthrough else { return Ok(()) };
     let union = &shared.union;
     let busy = match opt {
@@ -129,8 +130,8 @@ pub fn recipe(list: &str, shared: &Shared, target: &Path) -> Recipe {
 /// How long to wait for the kernel to forget cached entries that are not in use.
 const FORGET_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Before a branch is removed, evicts its entries from the kernel's caches. The nodes that remain
-/// are really in use.
+/// Evicts a branch's entries from the kernel's caches before the branch is removed. Any nodes that
+/// remain afterwards are really in use.
 fn release(
     opt: &Opt,
     union: &RealUnion,

@@ -33,7 +33,7 @@ use crate::world::reporter::Introduction;
 use crate::world::{Reporter, What, wire};
 
 pub struct Request {
-    /// The source as given. It is only displayed.
+    /// The mount source as the user gave it. It is used only for display.
     pub source: String,
     pub target: PathBuf,
     pub options: Options,
@@ -209,7 +209,7 @@ fn prepare(request: Request, target: &Path) -> Result<Ready, Refused> {
 
 /// Uses several threads per CPU, because a thread that has slept longer is more likely to wake on
 /// an idle CPU. On two CPUs, reading many small files took 25% less time with eight threads than
-/// two.
+/// with two.
 fn session_config() -> fuser::Config {
     let processors = std::thread::available_parallelism().map_or(2, usize::from);
     let mut config = fuser::Config::default();
@@ -257,8 +257,8 @@ fn connect(at: &str, shared: Later) -> Reporter {
     connected.unwrap_or_else(|_| Reporter::silent(&name))
 }
 
-/// Returns true if the daemon does not need to see opens. It does if an open for writing could fail
-/// with `EROFS`, or if a branch is copied up on open.
+/// Returns true if the daemon does not need to see opens. The daemon must see them if an open for
+/// writing could fail with `EROFS`, or if a branch's files are copied up on open.
 fn opens_can_stay_in_kernel(union: &Union<RealBranch>) -> bool {
     let top_is_writable = union.members().first().is_some_and(|top| top.writable());
     (union.settings().read_only || top_is_writable) && !copies_on_open(union, |_| true)

@@ -1,4 +1,4 @@
-//! The state that all threads share: the union, and how long the kernel may cache.
+//! The state that all threads share: the union, and the timeouts for the kernel's caches.
 
 use parking_lot::Mutex;
 use std::collections::HashSet;
@@ -25,7 +25,7 @@ pub struct Shared {
     pub union: RealUnion,
     /// Whether opens are answered in the kernel.
     pub no_open: AtomicBool,
-    /// Whether `opendir` is answered in the kernel, which then also caches listings.
+    /// Whether the kernel handles `opendir` by itself. If so, it also caches listings.
     pub no_opendir: bool,
     /// The cache timeout for names and attributes, in milliseconds.
     pub ttl: AtomicU64,
@@ -46,8 +46,9 @@ impl Shared {
         self.ttl.store(if self.looks_again() { 0 } else { long }, Relaxed);
     }
 
-    /// Returns true if nothing may be cached: with `udba=reval`, if watching is not possible, or
-    /// with `shwh`, because the kernel does not know when the union creates a whiteout.
+    /// Returns true if nothing may be cached. This is the case with `udba=reval`, and when the
+    /// branches cannot be watched. It is also the case with `shwh`, because the kernel does not
+    /// know when the union creates a whiteout.
     pub fn looks_again(&self) -> bool {
         let settings = self.union.settings();
         match settings.udba {
@@ -123,8 +124,9 @@ impl Shared {
         if lasts { Duration::from_millis(self.ttl.load(Relaxed)) } else { self.ttl() }
     }
 
-    /// Returns the cache timeout for a name, which is at most `ttl`. With `noplink`, a copy-up goes
-    /// to the name that was looked up last, so the names of such a file must not be cached.
+    /// Returns the cache timeout for a name, which is at most `ttl`. With `noplink`, the copy-up of
+    /// a hard-linked file uses the name that was looked up last, so the names of such a file must
+    /// not be cached.
     pub(super) fn name_ttl(&self, node: &Node<RealBranch>, stat: &Stat, ttl: Duration) -> Duration {
         let top = node.state.read().top.clone();
         if self.union.splits_on_copy_up(&top, stat) { Duration::ZERO } else { ttl }

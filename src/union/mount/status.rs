@@ -11,7 +11,7 @@ use crate::union::change_branches::option_words;
 use crate::world::reporter::Answer;
 use crate::world::wire::Ask;
 
-/// Answers a question of the keeper.
+/// Answers a query from the keeper.
 pub fn answer(union: &RealUnion, ask: &Ask) -> Answer {
     let Ask::Words(words) = ask else { return Ok(Value::Null) };
     let words: Vec<&str> = words.iter().map(String::as_str).collect();

@@ -1,9 +1,10 @@
 //! The files that a world shows as `/sys/fs/aufs`.
 //!
-//! Each union has a directory `si_ID`, where `brN` contains `PATH=PERM` of branch N and `bridN` its
-//! permanent id. A FUSE daemon cannot add to the real sysfs, so these are ordinary files in
-//! [`ROOT`], which the sandbox shows at that path. Nothing is written outside a world. Errors are
-//! ignored, because the union works without these files.
+//! Each union has a directory `si_ID`. In it, the file `brN` contains `PATH=PERM` for branch N, and
+//! the file `bridN` contains that branch's permanent id. A FUSE daemon cannot add to the real
+//! sysfs, so these are ordinary files in [`ROOT`], which the sandbox shows at `/sys/fs/aufs`.
+//! Nothing is written outside a world. Errors are ignored, because the union works without these
+//! files.
 
 use std::fs::{self, Permissions};
 use std::io;

@@ -44,10 +44,11 @@ const CHANGES: u64 = libc::FAN_MODIFY | libc::FAN_ATTRIB;
 /// The scope of a directory watch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Of {
-    /// The directory and its list of names.
+    /// Watches the directory and its list of names.
     Names,
-    /// Also the content and attributes of its entries. To set this up, the kernel walks all cached
-    /// entries of the directory, which takes about as long as reading it.
+    /// Also watches the content and attributes of the directory's entries. To set this up, the
+    /// kernel walks all cached entries of the directory, which takes about as long as reading the
+    /// directory.
     Children,
 }
 
@@ -69,7 +70,8 @@ pub(super) struct Inner {
     blind: AtomicBool,
     pub off: AtomicBool,
     start: Instant,
-    /// The time of the last direct change in milliseconds after `start`, plus one. 0 means never.
+    /// The time of the last direct change, as one plus the milliseconds since `start`. 0 means that
+    /// there has been no direct change.
     pub last_direct_change: AtomicU64,
 }
 
@@ -83,7 +85,7 @@ impl Watcher {
         let class = libc::FAN_CLASS_NOTIF | libc::FAN_REPORT_DFID_NAME | libc::FAN_CLOEXEC;
         let unlimited = libc::FAN_UNLIMITED_QUEUE | libc::FAN_UNLIMITED_MARKS;
         let flags = (libc::O_RDONLY | libc::O_CLOEXEC) as u32;
-        // SAFETY: plain calls.
+        // SAFETY: the calls take no pointers.
         let fd = unsafe {
             match libc::fanotify_init(class | unlimited, flags) {
                 -1 => libc::fanotify_init(class, flags),
@@ -115,7 +117,7 @@ impl Watcher {
         !self.0.off.load(Relaxed)
     }
 
-    /// Whether something could not be watched.
+    /// Returns true if a directory could not be watched.
     pub fn is_blind(&self) -> bool {
         self.0.blind.load(Relaxed)
     }
@@ -223,7 +225,7 @@ impl Watcher {
     fn add(&self, dir: &OwnedFd, name: &CStr, how: u32, mask: u64) -> Result<(), Errno> {
         let add = |flags: u32| {
             let (group, dir) = (self.0.group.as_raw_fd(), dir.as_raw_fd());
-            // SAFETY: a path relative to a held directory; both outlive the call.
+            // SAFETY: the path and the directory that it is relative to both outlive the call.
             match unsafe {
                 libc::fanotify_mark(
                     group,
@@ -268,15 +270,16 @@ impl Watcher {
     }
 }
 
-/// A branch that is marked `rr` never changes.
+/// Returns true unless the branch is marked `rr`, which means that it never changes.
 fn is_watched(place: &BranchDir<RealBranch>) -> bool {
     !place.member.never_changes()
 }
 
-/// `FAN_MARK_EVICTABLE` of `linux/fanotify.h` (5.19): the mark does not pin the inode. Our
-/// descriptor does that for as long as the mark is needed.
+/// `FAN_MARK_EVICTABLE` of `linux/fanotify.h` (Linux 5.19): the mark does not pin the inode. Our
+/// descriptor pins the inode for as long as the mark is needed.
 const FAN_MARK_EVICTABLE: u32 = 0x200;
-/// `AT_HANDLE_FID` of `linux/fcntl.h` (6.5): a handle to compare, not to open.
+/// `AT_HANDLE_FID` of `linux/fcntl.h` (Linux 6.5): requests a file handle that can be compared but
+/// not opened.
 const AT_HANDLE_FID: i32 = 0x200;
 /// Returns a directory's file handle: its length, its type and its bytes.
 fn file_handle(dir: i32) -> Result<Vec<u8>, Errno> {

@@ -25,7 +25,8 @@ thread_local! {
     static FAULT: Cell<Option<Fault>> = const { Cell::new(None) };
 }
 
-/// Sets or clears this thread's fault. Returns the previous fault, or `None` if it has occurred.
+/// Sets or clears this thread's fault. Returns the previous fault, or `None` if that fault has
+/// already occurred.
 pub fn set_fault(fault: Option<Fault>) -> Option<Fault> {
     FAULT.replace(fault).filter(|fault| fault.after > 0)
 }

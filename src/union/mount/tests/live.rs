@@ -109,8 +109,8 @@ fn a_pseudo_link_is_renamed_on_the_branch_of_its_copy() {
     }
 }
 
-/// A link whose name is whited out on an upper branch is created there, even if the copy-up policy
-/// would choose a lower branch.
+/// If a link's name is whited out on an upper branch, the link is created on that branch, even if
+/// the copy-up policy would choose a lower one.
 #[test]
 fn a_link_is_created_where_it_is_visible() {
     let prepare = |i: usize, b: &Plain| match i {

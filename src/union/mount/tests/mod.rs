@@ -2,7 +2,7 @@
 //! never change a read-only branch.
 //!
 //! * `failing` is a branch that injects failures, and `world` is a union of such branches.
-//! * `plain` is the reference directory. It and `world` both implement `Tree`.
+//! * `plain` is the reference directory. `plain` and `world` both implement `Tree`.
 //! * `merge` tests visibility and placement, and `live` tests open files, links and caches.
 //! * `property` runs random operations on both trees, and `fault` fails every step in turn.
 

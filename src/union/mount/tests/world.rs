@@ -32,7 +32,7 @@ impl Host for Recorder {
     }
 }
 
-/// A union over the branches `/0`, `/1`, …, folders of one directory.
+/// A union over the branches `/0`, `/1`, …, which are subdirectories of one directory.
 pub(super) struct World {
     pub(super) union: Union<Failing>,
     pub(super) dir: Arc<TempDir>,
