@@ -51,7 +51,8 @@ enum Work {
     Put,
     /// Linearizable reads.
     Get,
-    /// From `kill -9` of the leader to the next acknowledged write; counted as failovers a second.
+    /// The time from `kill -9` of the leader to the next acknowledged write. It is reported as
+    /// failovers per second.
     Failover,
 }
 
