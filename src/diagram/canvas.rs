@@ -68,7 +68,7 @@ impl<'a> Canvas<'a> {
         self.put(x, y, &clip(text, space.into()), style)
     }
 
-    /// Adds a dot. A cell has only one colour, that of its last dot.
+    /// Adds a dot. A cell can have only one colour, so it takes the colour of the last dot added.
     pub fn dot(&mut self, (x, y): Dot, style: Style) {
         let (x, y) = (x.round().max(0.0) as u16, y.round().max(0.0) as u16);
         let bit = [[0x01, 0x08], [0x02, 0x10], [0x04, 0x20], [0x40, 0x80]][usize::from(y % 4)]

@@ -18,7 +18,7 @@ pub const ASKED: u16 = 2;
 pub const PADDED_HEIGHT: u16 = 15;
 
 /// Draws the caption of a storage diagram and returns the remaining area. While a question is open,
-/// only the headline is shown, because the rest would reveal the answer.
+/// only the headline is shown, because the rest of the caption would reveal the answer.
 pub fn draw_storage_caption(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
@@ -35,7 +35,7 @@ pub fn draw_storage_caption(
     draw_caption(canvas, scene, sentences, (padded, canvas.area.height > 8))
 }
 
-/// Describes the latest notable event of a kind.
+/// Describes the latest notable event that satisfies `kind`.
 pub fn last(scene: &Scene<'_>, kind: impl Fn(&What) -> bool) -> String {
     let last = scene.world.recent.iter().rev().find(|event| kind(&event.what) && is_story(event));
     last.map_or(String::new(), |event| {

@@ -15,7 +15,7 @@ use crate::world::event::{Link, Message};
 use crate::world::{Event, What};
 
 /// Returns the faults in effect just after `event`, the newest first: dead or paused processes, and
-/// disturbed links.
+/// faulty links.
 fn active_faults<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
     let mut seen = BTreeSet::new();
     let standing = once(event)
@@ -26,8 +26,9 @@ fn active_faults<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
         .collect()
 }
 
-/// Returns the commands that caused the faults in effect at `event`, the earliest first. For
-/// storage, returns this step's `lab` commands and its commands on the same file.
+/// Returns the commands that caused the faults in effect at `event`, the earliest first. For a
+/// storage event, returns this step's `lab` commands and the step's shell commands on the same file
+/// as the event.
 pub fn breaks<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
     let (step, _) = scene.step_start;
     let about = match &event.what {
@@ -96,7 +97,7 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
             );
         }
     }
-    // Drop the messages: their effects describe them.
+    // Drop the messages from the chain, because the events that they caused already describe them.
     chain.retain(|event| match &event.what {
         What::Raft(RaftEvent::Votes { from }) => from.len() > 1,
         _ => event.seq == seq || is_story(event),
@@ -105,8 +106,9 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
     chain
 }
 
-/// Returns the commands after `first` that affected the majority: the faults in effect when it was
-/// lost, and each command until it was restored.
+/// Returns the commands after the event `first` that affected the majority. These are the commands
+/// behind the faults in effect when the majority was lost, and each later command until the
+/// majority was restored.
 fn majority<'a>(scene: &Scene<'a>, first: &'a Event, until: u64) -> Vec<&'a Event> {
     let Some(mut then) = scene.history.at(first.seq) else { return Vec::new() };
     let (mut acts, mut lacks) = (Vec::new(), false);
@@ -172,8 +174,8 @@ fn overwritten<'a>(scene: &Scene<'a>, event: &Event) -> Vec<&'a Event> {
         .collect()
 }
 
-/// Returns the event in which the sender of `message` learned the term or entry that the receiver
-/// learned in `heard`.
+/// The receiver of `message` learned a term or an entry in the event `heard`. Returns the event in
+/// which the sender learned the same term or entry.
 fn learned_by_sender<'a>(scene: &Scene<'a>, heard: &Event, message: &Message) -> Option<&'a Event> {
     use RaftEvent::{Appended, State};
     let knew = |other: &&Event| match (&heard.what, &other.what) {
@@ -225,16 +227,16 @@ fn known<'a>(scene: &Scene<'a>) -> impl Iterator<Item = &'a Event> {
 }
 
 /// Returns the events before `event`, the newest first. Stops where the cluster was replaced,
-/// because terms restart there.
+/// because term numbers start again in a new cluster.
 fn before<'a>(scene: &Scene<'a>, event: &Event) -> impl Iterator<Item = &'a Event> {
     let (seq, at) = (event.seq, event.at);
     let earlier = known(scene).filter(move |other| other.seq < seq && other.at <= at);
     earlier.take_while(|other| !other.what.renews())
 }
 
-/// Infers a cause that no process could record. For an election timeout, this is the first fault
-/// that silenced the leader, or else the end of its leadership. For a request or a file change, it
-/// is the shell command that was running and mentions it.
+/// Infers a cause that no process could record. The cause of an election timeout is the first fault
+/// that silenced the leader or, if there was no such fault, the end of its leadership. The cause of
+/// a request or a file change is the running shell command that mentions the request or file.
 fn inferred_cause<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
     let named = match &event.what {
         What::Raft(RaftEvent::State { role: Role::Candidate, .. }) => {
@@ -258,7 +260,8 @@ fn inferred_cause<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> 
                 before(scene, event).find(|other| other.who == *leader && Some(other.at) == until)
             };
             let silent = || active_faults(scene, event).into_iter().filter(silences);
-            // Blame a link that passes some messages only if there is no better explanation.
+            // Blame a link that still lets some messages through only if there is no better
+            // explanation.
             let passes = |other: &&Event| match &other.what {
                 What::Link(Link::Rule { rule, .. }) => !rule.cut && !rule.held && rule.loss < 100,
                 _ => false,
@@ -290,8 +293,9 @@ fn inferred_cause<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> 
     ran.max_by_key(|line| line.began())
 }
 
-/// Returns the cause recorded in `event`: the latest earlier event with that id, or that sent the
-/// message with that id. Ids can repeat, because a restarted process numbers its events from one.
+/// Returns the cause recorded in `event`. This is the latest earlier event that has the recorded id
+/// or that sent a message with that id. Ids can repeat, because a restarted process numbers its
+/// events from 1 again.
 fn recorded<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
     let id = event.cause.as_ref()?;
     let sends =

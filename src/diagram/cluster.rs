@@ -22,7 +22,8 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let padded = area.height >= PADDED_HEIGHT;
     let split = groups.len() > 1;
-    // A short pane has one row for either the reason or the labels of the partitions.
+    // A short pane has only one spare row, which shows either the reason or the labels of the
+    // partitions.
     let rest = draw_caption(&mut canvas, scene, sentences(scene), (padded, padded || !split));
     let rest = if padded && !split {
         Rect { height: rest.height.saturating_sub(1), ..rest }

@@ -1,5 +1,5 @@
-//! The container diagram: each container's state, written bytes and mounts, with the union or
-//! volume that they use below.
+//! The container diagram. It shows each container's state, written bytes and mounts. The union or
+//! volume that the containers use is drawn below them.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -103,8 +103,8 @@ fn one(
     container: &Container,
 ) -> Rect {
     let theme = canvas.theme;
-    // If the writable branch is another container's root, its files do not belong to this
-    // container.
+    // If the writable branch is another container's root, the files in that branch do not belong to
+    // this container.
     let other = container.wrote.as_ref().and_then(|(branch, ..)| {
         let others = scene.world.container.containers.keys().filter(|other| *other != id);
         others
@@ -181,7 +181,8 @@ fn one(
     Rect { y, height: area.bottom().saturating_sub(y), ..area }
 }
 
-/// Returns whether a brick was mounted instead of the volume. Writes to it are not replicated.
+/// Returns whether a brick was mounted instead of the volume. Writes that go directly to a brick
+/// are not replicated.
 fn is_brick(scene: &Scene<'_>, mounted: &Mounted) -> bool {
     let bricks = scene.world.volume.volumes.values().flat_map(|volume| &volume.bricks);
     mounted.fstype != "fuse.glusterfs"

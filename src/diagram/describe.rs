@@ -70,8 +70,8 @@ pub fn container_state(texts: &Texts, state: &str) -> String {
     texts.find(&format!("container-{state}")).unwrap_or(state)
 }
 
-/// Describes an event by the message named after it (`ev-union-copied-up`), with its fields as
-/// arguments. Without such a message, shows the raw fields.
+/// Describes an event with the Fluent message that is named after the event (`ev-union-copied-up`),
+/// passing the event's fields as arguments. If there is no such message, shows the raw fields.
 fn by_name(texts: &Texts, what: &What) -> (Paint, String) {
     let value = serde_json::to_value(what).unwrap_or_default();
     let found = value.as_object().and_then(|o| o.iter().next()).and_then(|(part, inner)| {
@@ -130,7 +130,7 @@ fn word(field: &str, value: &Value) -> String {
 
 type Say<'a> = dyn Fn(&str, &[(&str, &str)]) -> String + 'a;
 
-/// Formats an event that has no message.
+/// Formats an event that has no Fluent message.
 fn raw(what: &What) -> String {
     serde_json::to_string(what)
         .unwrap_or_default()

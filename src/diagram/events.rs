@@ -1,4 +1,5 @@
-//! Classifies events: which ones are worth listing, decide an outcome, or refuse a request.
+//! Classifies events: which ones are worth listing, which decide an outcome, and which refuse a
+//! request.
 
 use std::path::Path;
 
@@ -10,11 +11,11 @@ use crate::world::event::{Link, Process};
 use crate::world::raft::{Era, Node};
 use crate::world::{Event, EventId, Name, What, World};
 
-/// How long "why" prefers a refusal to later events, in microseconds.
+/// How long the "why" page prefers a refusal to later events, in microseconds.
 const FRESH: u64 = 20_000_000;
 
-/// Returns whether an event is worth listing. Elections, entries, faults and commands are; single
-/// messages and timer ticks are not.
+/// Returns whether an event is worth listing. Elections, log entries, faults and commands are
+/// listed. Individual messages and timer ticks are not.
 pub fn is_story(event: &Event) -> bool {
     use crate::container::ContainerEvent as Container;
     use crate::raft::RaftEvent::{Applied, Committed, Progress, State, Timer, Votes};
@@ -60,8 +61,8 @@ pub fn decides(world: &World, event: &Event) -> bool {
         What::Raft(State { role: Role::Follower, voted_for, why, .. }) => {
             why == "found_leader" && voted_for.as_ref() == Some(&event.who)
         }
-        // The no-op of a new term also commits older entries. That is news only if no node knew
-        // them to be committed.
+        // The no-op of a new term also commits older entries. That is a key moment only if no node
+        // already knew that those entries were committed.
         What::Raft(Committed { index }) => world.raft.nodes.get(&event.who).is_some_and(|node| {
             let is_new = |entry: &EntryView| {
                 let knows = |(name, other): (&Name, &Node)| {
@@ -97,9 +98,9 @@ pub fn refuses(event: &Event) -> bool {
     }
 }
 
-/// Returns the thing that an event stops or resumes, and true if it stops it. The key is `[process,
-/// ""]`, `[from, to]` for a link, or `["", ""]` for the clock. A slow or lossy link counts as
-/// stopped.
+/// Returns what an event stops or resumes, with true for a stop and false for a resumption. The
+/// target is `[process, ""]` for a process, `[from, to]` for a link, or `["", ""]` for the clock. A
+/// slow or lossy link counts as stopped.
 pub(super) fn stops(event: &Event) -> Option<([&str; 2], bool)> {
     match &event.what {
         What::Process(Process::Recipe(_)) => None,
@@ -112,15 +113,17 @@ pub(super) fn stops(event: &Event) -> Option<([&str; 2], bool)> {
     }
 }
 
-/// Returns the event that "why" should explain, optionally restricted to the `chosen` node.
+/// Returns the event that the "why" page should explain. If a node is given in `chosen`, only that
+/// node's events are considered.
 ///
-/// A recent refusal comes first, unless a key moment followed it. Next is the latest event with a
-/// known cause. Raft events count only if they are key moments or candidacies, because heartbeats
-/// cause events all the time.
+/// A recent refusal is preferred, unless a key moment followed it. The second choice is the latest
+/// event with a known cause. Raft events are considered only if they are key moments or
+/// candidacies, because heartbeats cause events all the time.
 pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> {
     let about = |event: &&Event| is_story(event) && chosen.is_none_or(|name| event.who == *name);
     let story = || world.recent.iter().rev().take_while(|event| !event.what.renews()).filter(about);
-    // If the user has since stopped or disconnected a node, they are asking about that.
+    // If the user has since stopped or disconnected a node, assume that they are asking about that
+    // fault.
     let breaks = |event: &Event| {
         stops(event).is_some_and(|([who, _], _)| world.raft.nodes.contains_key(who))
     };
@@ -138,8 +141,8 @@ pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> 
     refusal.or_else(|| story().find(is_big)).or_else(|| story().next())
 }
 
-/// Returns the diagram that shows what the user touched in `event`. Background activity, such as
-/// an election or a self-heal, has no subject.
+/// Returns the diagram that shows what the user touched in `event`. Returns `None` for background
+/// activity, such as an election or a self-heal.
 pub fn subject(world: &World, event: &Event) -> Option<Picture> {
     match &event.what {
         What::Raft(RaftEvent::Asked { .. }) => Some(Picture::Cluster),
@@ -153,8 +156,8 @@ pub fn subject(world: &World, event: &Event) -> Option<Picture> {
     }
 }
 
-/// Returns the diagram of the last tool, node, server or path that `text` names, which is usually the
-/// target of the command.
+/// Finds the last tool, node, server or path that `text` names, and returns the diagram that shows
+/// it. The last name is usually the target of the command.
 fn mentioned(world: &World, text: &str) -> Option<Picture> {
     if text.starts_with("lxc-") {
         return Some(Picture::Container);

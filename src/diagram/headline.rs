@@ -14,7 +14,8 @@ use crate::world::event::LinkRule;
 use crate::world::raft::Node;
 use crate::world::{Event, Name, What, World};
 
-/// How long the command equivalent of a key is shown, in microseconds.
+/// How long the `lab` command that is equivalent to a key press stays on the screen, in
+/// microseconds.
 const DONE: u64 = 6_000_000;
 
 /// The caption of a diagram.
@@ -29,8 +30,8 @@ pub struct Sentences {
 
 type Args<'a> = &'a [(&'a str, FluentValue<'a>)];
 
-/// Returns the caption for the current state. If there is no reason to give, explains how to
-/// deliver a held message, unless the guide suggests another command.
+/// Returns the caption for the current state. If the caption has no reason to show, it explains how
+/// to deliver a held message instead, unless the guide suggests another command.
 pub fn sentences(scene: &Scene<'_>) -> Sentences {
     let (said, world) = (now(scene), scene.world);
     let mut held = world
@@ -125,7 +126,8 @@ fn now(scene: &Scene<'_>) -> Sentences {
     }
 }
 
-/// Returns the `lab` command for the user's last action, if it was a recent key press.
+/// Returns the `lab` command that is equivalent to the user's last action, if that action was a
+/// recent key press.
 pub fn done<'a>(scene: &Scene<'a>) -> Option<&'a str> {
     let last = scene.world.recent.iter().rev().find(|event| event.what.is_act());
     match &last.filter(|event| scene.now < event.at + DONE && scene.interactive)?.what {
@@ -141,7 +143,7 @@ pub fn decided(scene: &Scene<'_>) -> Option<Sentences> {
     Some(Sentences { head: scene.tr("decided"), rest, why: String::new() })
 }
 
-/// Describes the outcome that `event` decided, if any, using the state at that time.
+/// Describes the outcome that `event` decided, if any, using the state at the time of the event.
 pub fn verdict(scene: &Scene<'_>, event: &Event) -> Option<String> {
     // For a truncation, use the state before the event, which still contains the removed entries.
     let removes = matches!(event.what, What::Raft(RaftEvent::Truncated { .. }));
@@ -240,7 +242,7 @@ fn election(
         }
         None => texts.get("say-nobody"),
     };
-    // Mention the same refusal that "why" would explain.
+    // Mention the same refusal that the "why" page would explain.
     let refused = |event: &&Event| matches!(event.what, What::Raft(RaftEvent::Vote { term: of, granted: false, .. }) if of == term);
     let refusal = matter(scene.world, None).filter(refused);
     let why =

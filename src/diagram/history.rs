@@ -17,11 +17,12 @@ use super::recent_traffic::Pulse;
 /// The minimum number of events in a segment, and the number of segments kept.
 const SEGMENT_EVENTS: usize = 500;
 const SEGMENTS: usize = 40;
-/// Key moments of the same kind within this many microseconds form one series.
+/// Key moments of the same kind form one series if they occur within this many microseconds.
 const SERIES: u64 = 3_000_000;
 /// How long the caption describes a key moment, in microseconds.
 const DECIDED: u64 = 1_000_000;
-/// How long after an event the keeper may read the disks, in microseconds.
+/// The longest expected delay between an event and the keeper's next scan of the disks, in
+/// microseconds.
 const DISK_DELAY: u64 = 500_000;
 
 /// The recorded history.
@@ -38,9 +39,9 @@ pub struct Past {
 
 /// The state of the world at an earlier time.
 pub struct Moment {
-    /// The number of its last event.
+    /// The sequence number of the last event before or at this moment.
     pub seq: u64,
-    /// Its wall time, microseconds since the epoch.
+    /// The wall time of this moment, in microseconds since the epoch.
     pub now: u64,
     /// The world as it was.
     pub world: World,
@@ -86,7 +87,8 @@ pub fn is_message(event: &Event) -> bool {
     matches!(event.what, What::Link(Link::Sent(_)))
 }
 
-/// Returns whether `other` is of the same kind as `one` and follows soon after it.
+/// Returns whether the event `other` is of the same kind as the event `one` and follows soon after
+/// it.
 fn continues_series(one: &Event, other: &Event) -> bool {
     let same = match (&one.what, &other.what) {
         // Each node removes different entries, so truncations never form a series.
@@ -161,8 +163,8 @@ impl Past {
         self.segments.iter().flat_map(|(_, events)| events).map(|event| &**event)
     }
 
-    /// Returns the moment of the next or previous `wanted` event, starting at event `from`, or at
-    /// the present if `from` is `None`.
+    /// Returns the moment of the next or previous event that satisfies `wanted`. The search starts
+    /// at event `from`, or at the present if `from` is `None`.
     pub fn step(
         &self,
         from: Option<u64>,
@@ -241,7 +243,8 @@ impl Past {
             now = event.at.saturating_add(half);
         }
         let seq = world.seq;
-        // The event's effect on the disks was read slightly later: include it.
+        // The keeper scanned the disks slightly after the event. Include that scan, so that the
+        // event's effect on the disks is shown.
         let is_read = |event: &&Arc<Event>| {
             matches!(event.what, What::Disk(_)) && event.at < now + DISK_DELAY
         };

@@ -1,5 +1,5 @@
-//! A node box for presentation mode. The name is drawn in large pixels of two cells each, which
-//! every terminal can display, with the role and term beside it.
+//! A node box for presentation mode. The name is drawn in large pixels, with the role and term
+//! beside it. Each pixel is two cells, so every terminal can display it.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -25,8 +25,8 @@ const DIGITS: [[u8; 5]; 10] = [
 ];
 const N: [u8; 5] = [0, 7, 5, 5, 5];
 
-/// Draws the contents of a box whose background is already filled. `first` is the style of its
-/// first row.
+/// Draws the contents of a box whose background is already filled. `first` is the style of the
+/// box's first row.
 pub fn draw(
     canvas: &mut Canvas<'_>,
     scene: &Scene<'_>,
@@ -57,7 +57,7 @@ pub fn draw(
     }
 }
 
-/// Draws the contents of the outline of a node that is down.
+/// Draws the text inside the outline that represents a stopped node.
 pub fn down(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect) {
     let x = self::name(
         canvas,

@@ -17,7 +17,7 @@ use super::theme::Paint;
 use super::width::columns;
 use crate::world::event::LinkRule;
 
-/// The fraction of its path at which a cut link ends.
+/// The fraction of the path at which the line of a cut link ends.
 const GAP: f64 = 0.65;
 
 /// A label that is drawn over the dots.
@@ -56,8 +56,8 @@ impl Traffic<'_> {
         Some(Way::new(place(from)?, place(to)?, &others, ground.area))
     }
 
-    /// Draws the paths from each leader to the other nodes. At full speed they are solid, because
-    /// heartbeats pass continuously.
+    /// Draws the paths from each leader to the other nodes. At full speed the paths are solid,
+    /// because heartbeats pass continuously.
     fn leaders(&self, canvas: &mut Canvas<'_>) {
         let world = self.scene.world;
         let leads =
@@ -146,7 +146,7 @@ impl Traffic<'_> {
                     let share = self.pill(&way, *share, &text, style);
                     dense(canvas, &way, share, trail);
                 }
-                // A cut link already has its cross.
+                // A cut link is already marked with a cross.
                 _ if world.links.rule(from, to).cut => dense(canvas, &way, GAP, trail),
                 _ => {
                     let style = self.scene.of(Paint::Bad).add_modifier(Modifier::BOLD);
@@ -158,8 +158,8 @@ impl Traffic<'_> {
     }
 
     /// Draws a held message next to its recipient, with the id that `lab deliver` takes. `flight`
-    /// is the oldest of `count` messages on its link, so it is delivered first. The message that
-    /// the guide delivers next is highlighted.
+    /// is the oldest of the `count` messages on its link, so it is delivered first. The message is
+    /// highlighted if the guide's next command delivers it.
     fn waits(&mut self, flight: &Flight, count: usize) {
         let (scene, to) = (self.scene, &flight.message.to);
         let recipient = |ground: &Ground| {

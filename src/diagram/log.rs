@@ -29,7 +29,7 @@ struct Row<'a> {
 /// The cell for one log index in a node box.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cell {
-    /// Its width, which is the same in every box.
+    /// The cell's width, which is the same in every box.
     pub width: usize,
     /// The node's entry at that index: its label, its term, and whether it is committed (`true`) or
     /// lost (`false`).
@@ -53,8 +53,8 @@ pub fn newest(world: &World, name: &str, node: &Node) -> Vec<Cell> {
     (last.saturating_sub(NEWEST) + 1..=last).filter_map(place).collect()
 }
 
-/// Returns `Some(true)` if a node knows that its entry is committed, and `Some(false)` if the entry
-/// is lost and the leader that will replace it can reach the node.
+/// Returns `Some(true)` if a node knows that its entry is committed. Returns `Some(false)` if the
+/// entry is lost and the node is reachable from the leader that will replace the entry.
 fn known(world: &World, name: &str, node: &Node, entry: &EntryView) -> Option<bool> {
     let wins = |leader: &Node| leader.term > entry.term;
     let hears = || {
@@ -79,8 +79,8 @@ fn last(world: &World) -> Index {
     world.raft.nodes.values().map(Node::last).max().unwrap_or(0)
 }
 
-/// Returns the style of a small cell: bright if it is settled (`sure`), otherwise dim. On a
-/// highlighted box, a settled cell is dark.
+/// Returns the style of a small cell, which is bright if `sure` is true and dim otherwise. On a
+/// highlighted box, the cell is dark instead of bright.
 pub fn cell(theme: Theme, term: Term, sure: bool, on_lit: bool) -> Style {
     match (sure, on_lit) {
         (true, false) => theme.on(Paint::Ink, Paint::Lit(term)).add_modifier(Modifier::BOLD),
@@ -144,7 +144,7 @@ pub fn draw(canvas: &mut Canvas<'_>, world: &World, texts: &Texts) {
     }
 }
 
-/// Draws the key to the bright and dim cells.
+/// Draws the legend that explains the bright and dim cells.
 fn explain(canvas: &mut Canvas<'_>, area: Rect, term: Term, texts: &Texts) {
     let mut x = area.x;
     for (id, fate) in [("log-committed", Some(true)), ("log-open", None)] {

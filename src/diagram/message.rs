@@ -55,8 +55,8 @@ fn number(note: &str, word: &str) -> Option<u64> {
     rest[..rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len())].parse().ok()
 }
 
-/// Classifies a message. `asked` is the term of the request that it replies to, and `had` is the
-/// last index that its sender acknowledged before.
+/// Classifies a message. The `asked` argument is the term of the request that the message replies
+/// to. The `had` argument is the last index that the sender had acknowledged before this message.
 pub fn said(message: &Message, asked: Term, had: Index) -> Said {
     let note = message.note.as_str();
     let old = asked > 0 && asked < term(message);

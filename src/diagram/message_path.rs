@@ -1,5 +1,5 @@
-//! The path of a message: a dotted line between two node boxes that avoids the others. Each
-//! direction keeps to its right, so requests and replies do not collide.
+//! The path of a message: a dotted line between two node boxes that avoids all other boxes. Each
+//! path is offset to the right of its direction of travel, so requests and replies do not collide.
 
 use ratatui::layout::Rect;
 
@@ -21,7 +21,8 @@ pub struct Way {
 }
 
 impl Way {
-    /// Finds a path between two boxes that stays inside `ground` and avoids the `others`.
+    /// Finds a path between two boxes that stays inside the area `ground` and avoids the boxes in
+    /// `others`.
     pub fn new(from: Rect, to: Rect, others: &[Rect], ground: Rect) -> Self {
         let bows = [0.0, 28.0, -28.0, 56.0, -56.0];
         let free = |p: &Dot| !covers(from, *p, 1.0) && !covers(to, *p, 1.0);
@@ -54,9 +55,9 @@ impl Way {
         &self.points[..self.index(share).min(self.points.len())]
     }
 
-    /// Places a label of `width` columns near the fraction `share` of the path. Returns its area
-    /// and its actual fraction. The label avoids both boxes and the `taken` areas, moving up or
-    /// down if necessary.
+    /// Places a label of `width` columns near the fraction `share` of the path. Returns the label's
+    /// area and the fraction at which it was actually placed. The label avoids both boxes and the
+    /// areas in `taken`, moving up or down if necessary.
     pub fn pill(&self, share: f64, width: u16, taken: &[Rect]) -> Option<(Rect, f64)> {
         let place = |i: usize, row: i16| {
             let (x, y) = self.points[i];

@@ -86,7 +86,8 @@ pub fn volume_or_request(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     draw(scene, area, buffer);
 }
 
-/// Draws the path of the last request, or the volume if the volume's pane shows that path.
+/// Draws the path of the last request. If the volume's pane already shows that path, draws the
+/// volume instead.
 pub fn request_or_volume(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let swapped = scene.placement.has_volume_pane && request::is_followed(scene);
     let draw = if swapped { volume::draw } else { request::draw };

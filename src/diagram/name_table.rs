@@ -1,5 +1,5 @@
-//! A table with one row per file name and one coloured column per branch. The copy in effect is
-//! bright, and the others are dim.
+//! A table with one row per file name and one coloured column per branch. The copy of a file that
+//! is in effect is bright, and the other copies are dim.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -15,11 +15,11 @@ const LEAST: usize = 7;
 
 /// The header of a column.
 pub struct Head {
-    /// Its name in bold, and a qualifier such as `rw`.
+    /// The column's name, which is shown in bold, and a qualifier such as `rw`.
     pub name: [String; 2],
     /// The second row: a path or a description.
     pub below: String,
-    /// Its colour. The merged view has none.
+    /// The column's colour. The merged view has none.
     pub colour: Option<Term>,
 }
 
@@ -70,8 +70,8 @@ pub fn beside(area: Rect, count: usize) -> impl Iterator<Item = Rect> {
     })
 }
 
-/// Returns how many names do not fit in `rows` rows, given that the last row must then show that
-/// number.
+/// Returns how many names do not fit in a table of `rows` rows. If any do not fit, the last row is
+/// needed to show their number.
 pub fn surplus(names: usize, rows: usize) -> usize {
     if names > rows { names + 1 - rows.clamp(1, names) } else { 0 }
 }

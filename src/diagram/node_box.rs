@@ -9,8 +9,8 @@ use super::theme::{Paint, Theme};
 use super::width::{clip, columns, left};
 use crate::raft::Term;
 
-/// The inner width of the narrowest box. Logs are limited to it, so that all boxes show the same
-/// indexes.
+/// The inner width of the narrowest box. Logs are limited to this width, so that all boxes show the
+/// same indexes.
 const NARROW: u16 = 18;
 
 /// The highlighted part of a box.

@@ -40,16 +40,17 @@ pub fn minority(world: &World) -> Option<usize> {
     (most < majority(world)).then_some(most)
 }
 
-/// Returns the entry whose replicas a leader is counting: its first uncommitted entry from its own
-/// term, because no other entry can be committed by counting (§5.4.2). Falls back to its newest
-/// entry.
+/// Returns the entry whose replicas a leader is counting. This is the first uncommitted entry from
+/// the leader's own term, because entries from earlier terms cannot be committed by counting
+/// (§5.4.2). If there is no such entry, returns the leader's newest entry.
 pub fn counted<'a>(world: &World, leader: &'a Node) -> Option<&'a EntryView> {
     let counts =
         |entry: &&EntryView| entry.term == leader.term && world.raft.known(leader, entry).is_none();
     leader.log.iter().find(counts).or(leader.log.last())
 }
 
-/// Returns the nodes that the leader knows to have that entry, starting with itself.
+/// Returns the nodes that the leader knows to have the entry returned by `counted`, starting with
+/// the leader itself.
 pub fn copies(world: &World, name: &str, leader: &Node) -> Vec<String> {
     let index = counted(world, leader).map_or(0, |entry| entry.index);
     let have = leader
@@ -60,8 +61,8 @@ pub fn copies(world: &World, name: &str, leader: &Node) -> Vec<String> {
     std::iter::once(name.to_owned()).chain(have).collect()
 }
 
-/// Returns the contents of a node's box. `with_log` includes the end of its log, for layouts
-/// without a log pane.
+/// Returns the contents of a node's box. If `with_log` is true, the box includes the end of the
+/// node's log, for layouts without a log pane.
 pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face {
     let (world, texts) = (scene.world, &scene.texts);
     let words = |id: &str| Part::Words(texts.get(id));
@@ -133,8 +134,8 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
     }
 }
 
-/// Returns the election timer as a bar. At full speed the timer is reset too often to see, so this
-/// names the leader instead.
+/// Returns the election timer as a bar. At full speed the timer is reset too often to see, so the
+/// row shows the leader's name instead.
 fn timer(scene: &Scene<'_>, node: &Node) -> Part {
     let texts = &scene.texts;
     if scene.world.is_fast() {

@@ -42,8 +42,8 @@ pub fn groups(world: &World) -> Vec<Vec<Name>> {
     groups
 }
 
-/// Positions the partitions and their boxes, or returns `None` if the boxes do not fit. With
-/// several partitions, each keeps its top row for a label.
+/// Positions the partitions and their boxes, or returns `None` if the boxes do not fit. If there
+/// are several partitions, the top row of each is reserved for a label.
 pub fn arrange(groups: &[Vec<Name>], area: Rect, size: Size) -> Option<Vec<Ground>> {
     let ground = |names: &Vec<Name>, area: Rect, label: u16| {
         // Add a row of padding at the bottom if every partition can spare it.
@@ -166,8 +166,8 @@ mod tests {
         partitions(rest).into_iter().flat_map(with).collect()
     }
 
-    /// At 120×40, every partition of five nodes gives each node a box inside its group's area, and
-    /// no boxes overlap.
+    /// At 120×40, however five nodes are partitioned, each node gets a box inside its partition's
+    /// area, and no boxes overlap.
     #[test]
     fn every_partition_of_five_nodes_fits() {
         let names: Vec<Name> = (1..=5).map(|i| format!("n{i}")).collect();
@@ -193,7 +193,8 @@ mod tests {
         }
     }
 
-    /// Neither a one-way cut nor a cut link with a detour creates a partition.
+    /// A cut link does not create a partition if it is cut in only one direction, or if the two
+    /// nodes are still connected through another node.
     #[test]
     fn only_a_partition_splits() {
         let mut world = World::default();

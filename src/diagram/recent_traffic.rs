@@ -20,8 +20,8 @@ use crate::world::{Event, Name, World};
 pub const SEEN: u64 = 900_000;
 /// The minimum time between two frames, in microseconds.
 pub const FRAME: u64 = 66_000;
-/// The number of steps in which a message moves, and the interval at which all bars advance
-/// together, in microseconds.
+/// The number of steps in which a message moves along its path. The next constant is the interval
+/// at which all timer bars advance together, in microseconds.
 const STEPS: u64 = 16;
 const BARS: u64 = 500_000;
 /// The maximum number of messages kept.
@@ -31,7 +31,8 @@ const MOST: usize = 64;
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Pulse {
     flights: VecDeque<Flight>,
-    /// For each node, the term of its last message and the last index that it acknowledged.
+    /// For each node, the term of the node's last message and the last index that the node
+    /// acknowledged.
     heard: BTreeMap<Name, (Term, Index)>,
     fast: bool,
     frozen_at: Option<u64>,
@@ -42,7 +43,7 @@ pub struct Pulse {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Flight {
     pub message: Message,
-    /// Its meaning.
+    /// The meaning of the message.
     pub said: Said,
     /// The wall time at which it was sent, in microseconds.
     pub sent: u64,
@@ -58,7 +59,7 @@ impl Flight {
         (&self.message.from, &self.message.to)
     }
 
-    /// Returns the label of a held message. It starts with the id that `lab deliver` takes
+    /// Returns the label of a held message. The label starts with the id that `lab deliver` takes
     /// (`n1#42`).
     pub fn waits(&self, texts: &Texts) -> String {
         let said = match (&self.said, matched(&self.message)) {
@@ -109,7 +110,8 @@ impl Pulse {
                 }
             }
             What::Opened { .. } => *self = Self::default(),
-            // At full speed the sender reports deliveries itself, and a dead process never will.
+            // At full speed the sender reports deliveries itself, so the deliveries of a dead
+            // process's messages will never be reported.
             What::Process(Process::Ended { .. }) if self.fast => {
                 self.flights.retain(|f| f.held || f.ended.is_some() || f.message.from != event.who);
             }
@@ -156,7 +158,7 @@ impl Pulse {
             return;
         }
         if self.flights.len() == MOST {
-            // Never evict a held message if another can go.
+            // Evict a held message only if every message is held.
             let old = self.flights.iter().position(|flight| !flight.held).unwrap_or(0);
             self.flights.remove(old);
         }
@@ -187,8 +189,8 @@ impl Pulse {
         }
     }
 
-    /// Returns the elapsed fraction of a timer at wall time `now`, from 0 to 1. `timer` is its
-    /// start and length in microseconds.
+    /// Returns the elapsed fraction of a timer at wall time `now`, from 0 to 1. The `timer`
+    /// argument holds the timer's start and length in microseconds.
     pub fn share(&self, timer: (u64, u64), now: u64) -> f64 {
         if timer.1 == 0 {
             return 1.0;
@@ -204,8 +206,8 @@ impl Pulse {
         now.saturating_sub(since).saturating_sub(stood)
     }
 
-    /// Returns the time between frames, in microseconds. It is longer if only heartbeats are in
-    /// flight, because they need no smooth animation.
+    /// Returns the time between frames, in microseconds. The time is longer if only heartbeats are
+    /// in flight, because they need no smooth animation.
     pub fn pace(&self, world: &World, now: u64) -> u64 {
         let calm = self.spots(world, now).iter().all(|(flight, _)| flight.said == Said::Beat);
         if calm { 6 * FRAME } else { FRAME }
@@ -295,7 +297,7 @@ mod tests {
         assert_eq!(only(&pulse, 1001 * SEEN), None);
     }
 
-    /// Otherwise a later freeze would show them as held.
+    /// If a killed node's messages were kept, a later freeze would show them as held.
     #[test]
     fn messages_of_a_killed_node_are_dropped_at_full_speed() {
         let (mut pulse, mut world) = (Pulse::default(), World::default());

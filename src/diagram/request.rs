@@ -24,7 +24,8 @@ const LAYERS: [(&str, u64); 6] =
 /// The width of a layer's name and the width of its description.
 const NAME: u16 = 14;
 const DOES: u16 = 29;
-/// A request that took this many microseconds was being followed in slow motion.
+/// A request that took more than this many microseconds is assumed to have been followed in slow
+/// motion.
 const LONG: u64 = 2_000_000;
 /// How long a request is shown, and how long a followed request is shown, in microseconds.
 const SHOWN_FOR: u64 = 6_000_000;
@@ -55,7 +56,8 @@ pub fn fades(world: &World) -> Option<u64> {
     world.volume.steps.back().map(|step| step.at + SHOWN_FOR)
 }
 
-/// Returns the operation just sent to `brick`, its file, and whether it has arrived.
+/// Returns the operation that was just sent to `brick`, the file it applies to, and whether the
+/// operation has arrived.
 pub fn to<'a>(scene: &Scene<'a>, brick: &str) -> Option<(&'a str, &'a str, bool)> {
     let steps = last(scene);
     let (what, path) = subject(&steps)?;
@@ -154,8 +156,8 @@ fn plain(scene: &Scene<'_>, key: &str, value: &str) -> String {
     if key == "fops" { words() } else { value.to_owned() }
 }
 
-/// Draws the target bricks, highlighted once the request has arrived, each with the system call
-/// that it made.
+/// Draws the target bricks, each with the system call that it made. A brick is highlighted once the
+/// request has arrived there.
 fn disks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, steps: &[&Step]) {
     let mut bricks: Vec<&str> = Vec::new();
     for brick in

@@ -20,9 +20,10 @@ pub struct Scene<'a> {
     pub theme: Theme,
     /// The earlier moment that is displayed, if any.
     pub moment: Option<&'a Moment>,
-    /// Whether the user chose that moment. This is false when the diagram slows down by itself.
+    /// Whether the user chose the displayed moment. This is false when the diagram slows down by
+    /// itself.
     pub past: bool,
-    /// Whether there is a present to return to from that moment. A replayed file has none.
+    /// Whether the user has rewound and can return to the present. A replayed file has no present.
     pub rewound: bool,
     /// Whether presentation mode is on.
     pub presenting: bool,
@@ -30,7 +31,7 @@ pub struct Scene<'a> {
     pub interactive: bool,
     /// The selected Raft node.
     pub selected: Option<&'a str>,
-    /// The number and time of the last event before the user's turn in this step.
+    /// The sequence number and time of the last event before the user took control in this step.
     pub step_start: (u64, u64),
     pub guidance: Guidance,
     pub placement: Placement,
@@ -39,9 +40,9 @@ pub struct Scene<'a> {
 /// The parts of the current lab step that affect a diagram.
 #[derive(Default)]
 pub struct Guidance {
-    /// The text of the step. File names that it mentions are always listed.
+    /// The text of the step. Any file name that the text mentions is always listed in the diagram.
     pub goal: String,
-    /// Whether a question is unresolved, so that the caption must not reveal the answer.
+    /// Whether a question is unresolved. If so, the caption must not reveal the answer.
     pub question_open: bool,
     /// The command that Tab would insert, or an empty string.
     pub suggested: String,

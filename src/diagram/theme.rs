@@ -47,7 +47,7 @@ pub enum Paint {
     Mid(Term),
     /// The box of a follower.
     Dark(Term),
-    /// Text on the previous three, and the background of an entry in flight.
+    /// Text on a `Half`, `Mid` or `Dark` background, and the background of an entry in flight.
     Soft(Term),
 
     /// The selected item.
@@ -111,7 +111,7 @@ struct Palette {
     /// For terms 1 to 8: the 24-bit colour; the 256-colour indexes for `Lit`, `Half`, `Mid`, `Dark`
     /// and `Soft`; and the 16-colour value.
     terms: [(u32, [u8; 5], Color); 8],
-    /// Yes and no in the 16 colours.
+    /// The colours for yes and no on a 16-colour terminal.
     sixteen: [Color; 2],
 }
 

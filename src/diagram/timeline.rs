@@ -123,7 +123,7 @@ fn dots(canvas: &mut Canvas<'_>, scene: &Scene<'_>, span: &Span, cells: Range<u1
     }
 }
 
-/// Returns the periods of the storage, the oldest first. Each label starts with its time.
+/// Returns the storage periods, the oldest first. Each label starts with the time of its period.
 fn storage_spans(world: &World, texts: &Texts) -> Vec<Span> {
     let ends = world.storage.iter().skip(1).map(|next| next.from).chain([world.at]);
     let span = |(era, end): (&StorageEra, u64)| {
@@ -171,8 +171,8 @@ fn raft_spans(world: &World, texts: &Texts) -> Vec<Span> {
     spans
 }
 
-/// Returns the span for a period of storage. It is coloured if all replicas are up, or in the
-/// colour of the top branch.
+/// Returns the span for a storage period. A volume's span is coloured if all replicas are up. A
+/// union's span has the colour of the top branch.
 fn storage(world: &World, era: &StorageEra, end: u64, texts: &Texts) -> Span {
     let (words, term) = match &era.of {
         Storage::Nothing => (vec![texts.get("era-nothing")], None),

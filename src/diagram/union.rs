@@ -17,7 +17,7 @@ use crate::world::storage_era::{Storage, StorageEra};
 use crate::world::union::Mount;
 use crate::world::{What, World};
 
-/// The maximum number of unchanged names that are listed rather than counted.
+/// Unchanged names are listed if there are at most this many. Otherwise only their number is shown.
 const FEW: usize = 8;
 
 /// Draws the most recently used union.
@@ -72,8 +72,8 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
 }
 
 /// Returns the colour of a branch, which stays the same when other branches are added or removed.
-/// Colours are assigned from the bottom of the first union upwards. `now` lists the branches of the
-/// displayed union, the topmost first.
+/// Colours are assigned from the bottom of the first union upwards. The `now` argument lists the
+/// branches of the displayed union, the topmost first.
 pub fn colour<'a>(
     world: &'a World,
     now: impl DoubleEndedIterator<Item = &'a String>,
@@ -114,8 +114,9 @@ fn cell(scene: &Scene<'_>, colour: Term, name: &UnionName, branch: usize) -> Cel
 
 /// Returns the names to list in `rows` rows, and a summary of the names that are left out.
 ///
-/// The step's own names come first, then the most recently changed ones, then the others in which
-/// the branches differ. Unchanged names are listed only if there are at most [`FEW`] of them.
+/// The names that the step mentions come first, then the most recently changed names, then any
+/// other names for which the branches differ. Unchanged names are listed only if there are at most
+/// [`FEW`] of them.
 fn names<'a>(scene: &Scene<'_>, mount: &'a Mount, rows: usize) -> (Vec<&'a UnionName>, String) {
     let is_in_goal = |name: &UnionName| {
         let mut words = scene.guidance.goal.split('`');

@@ -43,8 +43,8 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     paint(&mut canvas, scene, rest);
 }
 
-/// Returns the servers that have glusterd, and a function that tests whether two of them are
-/// connected peers.
+/// Returns the servers that have glusterd, and a function that tests whether two of those servers
+/// are connected peers.
 fn servers_and_peers<'a>(scene: &Scene<'a>) -> (Vec<&'a str>, impl Fn(&str, &str) -> bool) {
     let world = scene.world;
     let known = || world.volume.pool.values().flatten().map(|(peer, _)| peer);
@@ -121,8 +121,8 @@ pub fn bricks(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect) {
     };
     let lines = u16::try_from(count.div_ceil(per_row)).unwrap_or(u16::MAX).max(1);
     let files = files(scene, volume);
-    // Spare rows lengthen the paths to the bricks, except in large mode, where taller boxes are
-    // easier to read.
+    // Use spare rows to lengthen the paths to the bricks. When the boxes are drawn large, make the
+    // boxes taller instead, because that is easier to read.
     let needed = 6 + 2 * u16::try_from(files.len()).unwrap_or(0).max(2);
     let spare = if is_large(canvas, scene) {
         0
@@ -256,7 +256,7 @@ fn brick(
     if down || columns(&role) <= usize::from((x + space).saturating_sub(end)) {
         canvas.fit(end, at.y, (x + space).saturating_sub(end), &role, mark);
     }
-    // An audience recognises a server by its large number.
+    // Draw the server's number large, so that an audience can recognise the server.
     let number: String = brick.host.chars().filter(char::is_ascii_digit).collect();
     let large = is_large(canvas, scene) && at.height > 7 && space > 26 && number.len() == 1;
     let (x, space) = if large { (x + 9, space - 9) } else { (x, space) };
@@ -308,7 +308,7 @@ fn contents(
         let more = scene.texts.with("more-names", &[("n", more.into())]);
         canvas.fit(at.x, at.bottom() - 1, at.width, &more, scene.of(Paint::Text));
     }
-    // Space the rows out if there are few, and make them taller in large mode.
+    // Space the rows out if there are few, and make them taller when the boxes are drawn large.
     let step = match rows.saturating_sub(1) / files.len().max(1) {
         0 | 1 => 1,
         4.. if is_large(canvas, scene) => 4,
@@ -392,7 +392,8 @@ fn cell(scene: &Scene<'_>, volume: &Volume, brick: usize, copy: Copy, file: &Cop
     }
 }
 
-/// Returns whether the worst replica set has quorum, and how many of its bricks are running.
+/// Finds the least healthy replica set. Returns whether it has quorum, and how many of its bricks
+/// are running.
 fn weakest(scene: &Scene<'_>, volume: &Volume) -> (bool, usize) {
     let up = |set: &[Brick]| {
         (0..set.len()).filter(|i| scene.world.is_up(&set[*i].name())).collect::<Kids>()
@@ -403,8 +404,8 @@ fn weakest(scene: &Scene<'_>, volume: &Volume) -> (bool, usize) {
         .unwrap_or_default()
 }
 
-/// Returns an explanation if `event` is a command that ran in or names the mount point of a volume
-/// without quorum.
+/// Returns an explanation if `event` is a command that uses a volume without quorum. A command uses
+/// a volume if it ran inside the mount point or names the mount point.
 pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
     let What::Typed { line, folder, .. } = &event.what else { return None };
     let (_, name) = scene
@@ -466,7 +467,7 @@ fn sentences(scene: &Scene<'_>, volume: &Volume) -> Sentences {
         Status::Started if suffices => ("volume-down", "volume-goes-on"),
         Status::Started => ("volume-down", "volume-lacks"),
     };
-    // Each server migrates the files on its own bricks, so add up their counts.
+    // Each server migrates the files on its own bricks, so add up the counts of all servers.
     let tasks =
         || scene.world.volume.tasks.get(&volume.name).into_iter().flat_map(|tasks| tasks.values());
     let (moved, seen) = (

@@ -19,7 +19,8 @@ pub fn columns(text: &str) -> usize {
     text.width()
 }
 
-/// Returns the number of spaces to put after a sentence. Full-width punctuation includes its own.
+/// Returns the number of spaces to put after a sentence. Full-width punctuation already includes a
+/// space.
 pub fn gap(sentence: &str) -> u16 {
     u16::from(!sentence.ends_with(['。', '：', '，', '？', '！']))
 }

@@ -37,8 +37,8 @@ fn glyphs<'a>(span: &'a Span<'_>, under: Style) -> impl Iterator<Item = Glyph> +
     span.content.chars().map(move |c| (c, style, c.width().unwrap_or(0)))
 }
 
-/// Returns whether two lines that end and start with these characters are joined without a space,
-/// as in Chinese.
+/// Returns whether two lines are joined without a space, as in Chinese. `before` is the last
+/// character of the first line, and `after` is the first character of the second.
 pub fn joins(before: Option<char>, after: Option<char>) -> bool {
     let is_wide = |c: char| c.width() == Some(2);
     before.is_some_and(|c| is_wide(c) && (NOT_FIRST.contains(c) || after.is_some_and(is_wide)))

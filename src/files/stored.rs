@@ -1,7 +1,7 @@
 //! The program's own JSON files, each of which carries a format version.
 //!
-//! A file that is newer than this release, or does not parse, is an error. Callers must show the
-//! error and leave the file as it is.
+//! Reading a file fails if its format is newer than this release supports, or if the file does not
+//! parse. Callers must show the error and leave the file as it is.
 
 use std::io;
 use std::path::Path;

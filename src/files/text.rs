@@ -1,8 +1,8 @@
-//! Decodes text files as editors really save them.
+//! Decodes text files in the encodings that editors use in practice.
 //!
-//! A byte order mark decides the encoding. Without one, the candidates are UTF-16 (recognised by
-//! its NUL bytes), UTF-8, and finally GB18030 (which includes GBK) or Windows-1252. Only the last
-//! choice is a guess, and it is reported. Line endings become `\n`.
+//! If the file has a byte order mark, the mark decides the encoding. Otherwise the decoder tries
+//! UTF-16 (recognised by its NUL bytes) and then UTF-8. As a last resort it guesses between GB18030
+//! (which includes GBK) and Windows-1252, and reports the guess. Line endings become `\n`.
 
 use std::path::Path;
 
@@ -56,8 +56,8 @@ pub(crate) fn decode(bytes: &[u8]) -> Option<Decoded> {
     Some(Decoded { text, assumed })
 }
 
-/// Recognises UTF-16 without a byte order mark: ASCII characters put their NUL bytes at offsets of
-/// one parity.
+/// Recognises UTF-16 without a byte order mark. In UTF-16, the NUL bytes of ASCII characters are
+/// either all at even offsets or all at odd offsets.
 fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
     if !bytes.len().is_multiple_of(2) || !bytes.contains(&0) {
         return None;

@@ -13,8 +13,8 @@ pub(crate) fn ascii_form(c: char) -> Option<char> {
     }
 }
 
-/// Returns the form in which identifiers (student numbers, course keys, y/n answers) are compared:
-/// half-width, lower case, and without spaces or invisible characters.
+/// Normalises an identifier (a student number, a course key or a y/n answer) for comparison. The
+/// result is half-width and lower case, and has no spaces or invisible characters.
 pub(crate) fn identifier(typed: &str) -> String {
     let is_invisible = |c: &char| matches!(c, '\u{200b}'..='\u{200f}' | '\u{feff}');
     let narrow = typed.chars().map(|c| ascii_form(c).unwrap_or(c));

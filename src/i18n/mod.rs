@@ -40,12 +40,14 @@ static SELECTED: OnceLock<fn() -> Texts> = OnceLock::new();
 /// The index of the language set by [`switch_to`], or `usize::MAX`.
 static SWITCHED: AtomicUsize = AtomicUsize::new(usize::MAX);
 
-/// Sets how [`current`] finds the user's language. The function runs only when a message is needed.
+/// Sets the function that [`current`] calls to find the user's language. That function runs only
+/// when a message is needed.
 pub(crate) fn select(language: fn() -> Texts) {
     let _ = SELECTED.set(language);
 }
 
-/// Returns the messages in the user's language: the selected one, or else that of the locale.
+/// Returns the messages in the language that the user selected. If none was selected, uses the
+/// language of the locale.
 pub(crate) fn current() -> Texts {
     match SWITCHED.load(Ordering::Relaxed) {
         index if index < LANGUAGES.len() => Texts(index),
@@ -143,7 +145,7 @@ impl Texts {
     }
 
     /// Translates an English error by finding the `error-*` message that matches it. Returns the
-    /// text unchanged if none does.
+    /// text unchanged if no message matches.
     #[deprecated(note = "build a `Message` from an id instead")]
     pub fn of_english(&self, said: &str) -> String {
         let all =
@@ -241,7 +243,8 @@ mod tests {
         assert_eq!(names(LANGUAGES[0].2), chinese);
     }
 
-    /// What the world says in English is said in Chinese; and the words that are waited for are those in its source.
+    /// An English error is translated by matching it against the messages. Unknown text is
+    /// unchanged.
     #[test]
     #[allow(deprecated)]
     fn english_errors_can_still_be_translated_by_matching() {

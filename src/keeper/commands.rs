@@ -111,8 +111,8 @@ impl Keeper {
         }
     }
 
-    /// Rejects a command before it has any effect if it names an unknown process, or one that
-    /// cannot be killed, paused or started.
+    /// Rejects a command before it has any effect if the command names an unknown process, or a
+    /// process that cannot be killed, paused or started.
     fn check(&self, command: &Command) -> Result<(), Refusal> {
         let is_known =
             |name: &Name| is_server(name) || self.see(|world| world.processes.contains_key(name));

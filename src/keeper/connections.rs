@@ -41,7 +41,7 @@ pub struct Role {
     listen: Option<SocketAddr>,
     out: mpsc::Sender<FromKeeper>,
     waiting: HashMap<u64, oneshot::Sender<Answer>>,
-    /// The settings that were last sent to it.
+    /// The settings that were last sent to the role.
     pub(super) tuning: Option<Tuning>,
 }
 
@@ -192,8 +192,8 @@ impl Keeper {
         None
     }
 
-    /// Asks a role and waits for its answer. Fails at once if the role is paused; it then receives
-    /// the question when it resumes.
+    /// Sends a question to a role and waits for the answer. Fails at once if the role is paused;
+    /// the role then receives the question when it resumes.
     pub(super) async fn ask(&self, who: &str, ask: Ask) -> Answer {
         let (pid, answer) = {
             let mut roles = self.roles.borrow_mut();

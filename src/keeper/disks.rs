@@ -13,14 +13,14 @@ use crate::sandbox::{machines, names};
 use crate::world::What;
 use crate::world::disks::{DiskContents, Place};
 
-/// The minimum pause after a scan. A slow scan lengthens it, so that scanning uses at most 5% of a
-/// CPU.
+/// The minimum pause after a scan. The pause is longer after a slow scan, so that scanning uses at
+/// most 5% of a CPU.
 const PAUSE: Duration = Duration::from_millis(150);
-/// The time between scans while nothing happens. A slow scan lengthens it, to stay below 0.5% of a
-/// CPU.
+/// The time between scans while nothing happens. The time is longer after a slow scan, so that idle
+/// scanning uses less than 0.5% of a CPU.
 const IDLE: Duration = Duration::from_secs(1);
-/// How long to wait for one place. A slower one, such as a paused mount, is skipped until its scan
-/// has finished.
+/// How long to wait for the scan of one place. A place that takes longer, such as a paused mount,
+/// is skipped until its scan has finished.
 const SCAN_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// The scans that are still blocked.

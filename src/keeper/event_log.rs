@@ -193,7 +193,8 @@ impl Keeper {
         look(&self.record.borrow().world)
     }
 
-    /// Waits up to `at_most` until `reached` holds. Returns false on timeout.
+    /// Waits until the predicate `reached` returns true, for no longer than `at_most`. Returns
+    /// false on timeout.
     pub(super) async fn until(
         &self,
         at_most: Duration,
@@ -201,7 +202,8 @@ impl Keeper {
     ) -> bool {
         let deadline = tokio::time::Instant::now() + at_most;
         loop {
-            // Subscribe before checking, so that no change is missed between the two.
+            // Subscribe before checking, so that no change is missed between the check and the
+            // subscription.
             let changed = self.changed.notified();
             if self.see(&mut reached) {
                 return true;

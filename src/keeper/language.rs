@@ -1,4 +1,4 @@
-//! The language of the keeper's error messages, which is that of the client it is serving.
+//! The language of the keeper's error messages, which is the language of the client being served.
 
 use super::Refusal;
 use crate::i18n::{Lang, Message, Texts};

@@ -74,9 +74,10 @@ struct Packet {
     message: Message,
     frame: Bytes,
     due: Instant,
-    /// True if it was delivered manually. It then passes even a freeze or a cut.
+    /// True if the message was delivered manually. Such a message gets through even if the world is
+    /// frozen or the link is cut.
     at_once: bool,
-    /// The command that released it, if it was held.
+    /// The command that released the message, if it was held.
     command: Option<EventId>,
 }
 
@@ -209,7 +210,8 @@ impl Keeper {
         (!cut).then_some(packet)
     }
 
-    /// Runs the lane to the called machine, connecting when there is a message to deliver.
+    /// Writes out the messages on the lane to the called machine. Connects to that machine when
+    /// there is a message to deliver.
     async fn write_forward(
         self: Rc<Self>,
         call: Call,
@@ -230,7 +232,7 @@ impl Keeper {
         }
     }
 
-    /// Runs the lane back to the caller.
+    /// Writes out the messages on the lane back to the caller.
     async fn write_back(
         self: Rc<Self>,
         lane: mpsc::WeakSender<Packet>,
@@ -283,7 +285,8 @@ impl Keeper {
         self.release(|keeper, held| !held.by_freeze && !keeper.rule_of(&held.packet.message).held);
     }
 
-    /// Expands a set of links over all known or named machines, plus any link that has a rule.
+    /// Expands a set of links into pairs of machines. The candidates are the links between all
+    /// known or named machines, and any link that has a rule.
     fn links_in(&self, links: &Links) -> BTreeSet<(Name, Name)> {
         self.see(|world| {
             let machines =
@@ -310,7 +313,7 @@ impl Keeper {
         })
     }
 
-    /// Releases, in order, the held messages that `goes` selects.
+    /// Releases, in order, the held messages for which the predicate `goes` returns true.
     fn release(self: &Rc<Self>, goes: impl Fn(&Self, &Held) -> bool) {
         let held = self.switch.held.take();
         let (go, stay): (VecDeque<_>, VecDeque<_>) =

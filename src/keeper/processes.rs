@@ -31,7 +31,8 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 /// The processes that the keeper can start, and those that are running.
 #[derive(Default)]
 pub struct Processes {
-    /// The arguments of this program for each process. The first is the role: `node` or `server`.
+    /// The arguments with which Terrarium's executable is started for each process. The first
+    /// argument is the role: `node` or `server`.
     programs: BTreeMap<Name, Vec<String>>,
     running: HashMap<Name, i32>,
     /// The processes that were just killed, each with the command that killed it.
@@ -117,8 +118,9 @@ impl Keeper {
         Ok(())
     }
 
-    /// Returns the arguments that give a node the world's clock. If the node learned the speed only
-    /// after connecting, it would already have held an election at full speed.
+    /// Returns the arguments that give a node the world's clock settings at start-up. If the node
+    /// learned the speed only after connecting, it would already have held an election at full
+    /// speed.
     fn clock_of(&self, role: &str) -> Vec<String> {
         let (speed, frozen) = self.see(|world| (world.speed, world.frozen));
         let clock = ["--speed".into(), speed.to_string()]

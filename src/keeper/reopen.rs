@@ -44,8 +44,8 @@ impl Keeper {
         self.report(None, What::Closed);
         let Left { processes, containers } =
             self.see(|world| world.left.clone()).unwrap_or_default();
-        // A dead volume client leaves its mount point behind. To reproduce that, it is started and
-        // killed again.
+        // A dead volume client leaves its mount point behind. To reproduce that state, the client
+        // is started and then killed again.
         let mut ran: Vec<_> =
             processes.iter().filter(|(_, one)| one.is_alive() || one.role == "client").collect();
         ran.sort_by_key(|(_, process)| process.since);
@@ -93,7 +93,7 @@ impl Keeper {
         }
     }
 
-    /// Restarts a process. Returns its name and the reason if that fails.
+    /// Restarts a process. If the restart fails, returns the process's name and the reason.
     async fn restart(self: &Rc<Self>, name: &str, process: &Process) -> Option<(Name, Refusal)> {
         let started = match process.role.as_str() {
             "node" => self.start_all(&[name.into()]).await.map(drop),
@@ -109,7 +109,8 @@ impl Keeper {
         as_it_was.err().map(|why| (name.into(), why))
     }
 
-    /// Starts a process that is not the keeper's own from its recorded command line.
+    /// Starts a process from its recorded command line. This is used for processes that the keeper
+    /// does not normally start itself.
     async fn start_from_recipe(
         self: &Rc<Self>,
         name: &str,
@@ -181,7 +182,8 @@ impl Keeper {
         Ok(command)
     }
 
-    /// Waits until the command exits or connects as the process `name`. Returns true on success.
+    /// Waits until the command exits or connects to the keeper as the process `name`. Returns true
+    /// on success.
     async fn has_started(&self, name: &str, child: &mut Child) -> bool {
         let pid = child.id().map(u32::cast_signed);
         let itself = async {

@@ -27,9 +27,9 @@ pub struct Tuning {
     switched: BTreeSet<Name>,
 }
 
-/// The roles that talk to bricks or to other glusterd processes. Each uses one route for all its
-/// peers, in both directions. They move a lot of data, so slow motion alone does not send them
-/// through the switch.
+/// The roles that talk to bricks or to other glusterd processes. Each of these roles uses one route
+/// for all its peers, in both directions. These roles move a lot of data, so slow motion alone does
+/// not route them through the switch.
 const VOLUME_ROLES: [&str; 4] = ["client", "glfsheal", "glustershd", "glusterd"];
 
 impl Keeper {
@@ -58,7 +58,8 @@ impl Keeper {
     }
 
     /// Sends one setting. A role acknowledges an [`Ask::Route`] only after its peer has read
-    /// everything sent on the old route, so this does not wait if the peer is stopped.
+    /// everything sent on the old route, so this function does not wait for the acknowledgement if
+    /// the peer is stopped.
     async fn send_setting(&self, name: &str, ask: Ask) {
         let peer = if let Ask::Route { to, .. } = &ask { self.role_pid(to).ok() } else { None };
         let answer = self.ask(name, ask);
@@ -88,7 +89,7 @@ impl Keeper {
 }
 
 impl Tuning {
-    /// Returns the requests that bring a role from the settings `old`, if any, to these.
+    /// Returns the requests that change a role's settings from `old` (if any) to `self`.
     fn changes(&self, old: Option<&Self>, switch: SocketAddr) -> Vec<Ask> {
         let none = BTreeSet::new();
         let before = old.map_or(&none, |old| &old.switched);

@@ -32,7 +32,8 @@ const BOOT_STEP_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) struct Servers {
     /// `None` if the kernel lacks veth or bridge support. All servers then share one network.
     network: Option<Network>,
-    /// The UTS namespace of each running server. The open file keeps its ID from being reused.
+    /// The UTS namespace of each running server. The open file keeps the namespace's ID from being
+    /// reused.
     running: HashMap<Name, (Namespace, File)>,
 }
 
@@ -50,9 +51,10 @@ pub(super) fn is_server(name: &str) -> bool {
 }
 
 impl Keeper {
-    /// Expands names into processes. A server stands for everything that runs on it, as in a power
-    /// failure, except the mounts and containers of the server that has the user's shell. Processes
-    /// that have already exited are left out unless all have.
+    /// Expands names into processes. A server's name stands for everything that runs on the server,
+    /// as in a power failure. The exception is the server that has the user's shell, whose mounts
+    /// and containers are left out. Processes that have already exited are also left out, unless
+    /// all the processes have exited.
     pub(super) fn all_of(&self, names: &[Name]) -> Vec<Name> {
         let stays = |p: &Process| {
             p.machine == machines::HOME_MACHINE && USER_ROLES.contains(&p.role.as_str())
@@ -81,7 +83,7 @@ impl Keeper {
     }
 
     /// Creates a storage server's namespaces if necessary. Returns the PID of the process that
-    /// holds them.
+    /// holds the namespaces.
     pub(super) async fn server(self: &Rc<Self>, name: &str) -> Result<Value, Refusal> {
         if name == machines::HOME_MACHINE {
             return Ok(json!(std::process::id()));
@@ -118,11 +120,11 @@ impl Keeper {
         }
     }
 
-    /// Kills the remaining processes of a server whose holder has exited. Does nothing if `name` is
-    /// not a server.
+    /// Kills the remaining processes of a server after its holder (the process that holds its
+    /// namespaces) has exited. Does nothing if `name` is not a server.
     ///
-    /// If a command killed the holder, this spares the roles, because the command kills each of
-    /// them itself and is recorded as the cause.
+    /// If a command killed the holder, the roles are not killed here, because the command kills
+    /// each of them itself and is recorded as the cause.
     pub(super) fn power_off(&self, name: &str, by_command: bool) {
         let mut servers = self.servers.borrow_mut();
         let Some((namespace, _file)) = servers.running.remove(name) else { return };
@@ -141,10 +143,11 @@ impl Keeper {
         }
     }
 
-    /// Turns a server on. This mounts its fstab, and starts its glusterd if it has had one before.
+    /// Turns a server on. This mounts the entries in the server's fstab, and starts glusterd if the
+    /// server has run glusterd before.
     ///
     /// If the server is already on but one of its bricks is dead, glusterd is restarted, because
-    /// that starts the missing bricks.
+    /// restarting glusterd starts the missing bricks.
     pub(super) async fn boot(self: &Rc<Self>, name: &str) -> Result<(), Refusal> {
         let was_off = name != machines::HOME_MACHINE && !self.processes.borrow().runs(name);
         let holder = self.server(name).await?;
@@ -169,7 +172,7 @@ impl Keeper {
     }
 
     /// Runs `server-boot STEP` on a server. As on a real machine, the boot continues if the step
-    /// fails. Its errors go to the keeper's log.
+    /// fails. The step's errors go to the keeper's log.
     async fn boot_step(self: &Rc<Self>, name: &str, step: &str) {
         let words = ["terrarium", "server-boot", step].map(String::from).into();
         let recipe = Recipe { machine: name.into(), folder: "/".into(), words };

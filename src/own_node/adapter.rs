@@ -58,7 +58,8 @@ struct Adapter {
     observer: Observer,
     is_deterministic: bool,
     now: u64,
-    /// The number of inputs that the node has not finished, and of messages that it has sent.
+    /// The number of inputs that the node has not finished processing. `sent` is the number of
+    /// messages that the node has sent.
     unfinished: u64,
     sent: u64,
     clients: BTreeMap<String, oneshot::Sender<Value>>,

@@ -1,8 +1,9 @@
 //! Runs copies of the student's program and records their messages.
 //!
-//! The cluster delivers nothing by itself: callers take messages from `outbox` and decide. A node
-//! in deterministic mode ends its response to each input with `done`, gets its time from ticks, and
-//! resets itself on `init`, so a run is a function of its inputs and needs no new process.
+//! The cluster delivers nothing by itself: callers take messages from `outbox` and decide what to
+//! do with them. A node in deterministic mode ends its response to each input with a `done`
+//! message, gets its time from ticks, and resets itself on `init`. A run therefore depends only on
+//! its inputs and needs no new process.
 
 use std::collections::VecDeque;
 use std::ffi::OsString;
@@ -29,7 +30,7 @@ pub(super) struct Cluster {
     folder: PathBuf,
     offers_determinism: bool,
     processes: Vec<Process>,
-    /// How many nodes are running, and how many they were told there are.
+    /// How many nodes are running, and the cluster size that was announced to them.
     running: usize,
     size: usize,
     seed: u64,
@@ -74,7 +75,8 @@ impl Cluster {
         self.greeting["deterministic"] == true
     }
 
-    /// Starts a new run with the first `running` nodes of a cluster of `size`, with empty disks.
+    /// Starts a new run with empty disks. The cluster has `size` nodes, of which only the first
+    /// `running` are started.
     pub fn reset(&mut self, running: usize, size: usize, seed: u64) -> Checked {
         if !self.is_deterministic() {
             self.processes.clear();
@@ -193,7 +195,7 @@ impl Cluster {
         self.deliver(&sent)
     }
 
-    /// Gives a message to its recipient, unless that is not a running node.
+    /// Gives a message to its recipient, unless the recipient is not a running node.
     pub fn deliver(&mut self, sent: &Sent) -> Checked {
         let Some(node) = node_index(&sent.packet.dest).filter(|node| *node < self.running) else {
             return Ok(());

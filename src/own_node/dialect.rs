@@ -91,7 +91,8 @@ pub(super) struct Dialect {
     pub commit_origin: Option<i64>,
     /// Recorded log entries, to be reused with other terms.
     pub entries: Vec<Value>,
-    /// JSON pointers into an entry: its term, and its index with that index's offset.
+    /// The JSON pointer to the term in a log entry. `entry_index` holds the pointer to the entry's
+    /// index, and the offset of that index.
     pub entry_term: String,
     pub entry_index: Option<(String, i64)>,
 }
@@ -106,7 +107,8 @@ pub(super) fn signature(packet: &Packet) -> String {
 }
 
 impl Template {
-    /// Returns a copy that goes from `src` to `dest`, also where the body names the two.
+    /// Returns a copy of the message that goes from `src` to `dest`. Fields in the body that name
+    /// the sender or the recipient are changed too.
     fn addressed(&self, src: &str, dest: &str, msg_id: u64) -> Packet {
         let mut body = self.packet.body.clone();
         for leaf in leaves(&self.packet.body) {
@@ -214,14 +216,16 @@ impl Dialect {
         template.set(&mut packet, Field::PrevLogIndex, append.prev_index + origin.index);
         template.set(&mut packet, Field::PrevLogTerm, prev_term);
         template.set(&mut packet, Field::Entries, entries?);
-        // The template is the cluster's first append, so its own commit index means "nothing".
+        // The template is the cluster's first AppendEntries, so the template's commit index is the
+        // value that means "nothing is committed".
         if let Some(commit) = append.commit {
             template.set(&mut packet, Field::LeaderCommit, commit + self.commit_origin?);
         }
         Some(packet)
     }
 
-    /// Builds the reply to a request: positive, or else a refusal that carries `refusal_term`.
+    /// Builds the reply to a request. If `refusal_term` is given, the reply is a refusal that
+    /// carries that term. Otherwise the reply is positive.
     pub fn reply(&self, request: &Packet, id: u64, refusal_term: Option<i64>) -> Option<Packet> {
         let ReplyTemplate { template, sources } = self.replies.get(&signature(request))?;
         let mut packet = template.addressed(&request.dest, &request.src, id);

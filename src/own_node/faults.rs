@@ -1,7 +1,8 @@
 //! Runs a three-node cluster with clients under random faults.
 //!
 //! A [`Run`] executes [`Action`]s and checks the result. The [`Scheduler`] chooses the actions from
-//! a seed, so a failing deterministic run can be replayed and shrunk without it.
+//! a seed. A failing deterministic run can be replayed and shrunk from its actions, without the
+//! scheduler.
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -16,13 +17,13 @@ use super::packet::{Packet, Sent, node_index, node_name};
 pub(super) const NODES: usize = 3;
 /// How long a connected majority may take to complete a write, in milliseconds.
 const RECOVERY: u64 = 30_000;
-/// Further messages are dropped, as on a congested network.
+/// The limit on messages in flight. Further messages are dropped, as on a congested network.
 const MAX_IN_FLIGHT: usize = 1000;
 
 #[derive(Debug, Clone)]
 pub(super) enum Action {
     Advance(u64),
-    /// Delivers this message or, in a replay, the one that is most like it.
+    /// Delivers this message. A replay delivers the most similar message that is in flight.
     Deliver {
         message: Sent,
         keep_copy: bool,
@@ -185,7 +186,7 @@ impl<'a> Scheduler<'a> {
         Ok(())
     }
 
-    /// Returns the last known leader, or a random node if the dialect does not reveal it.
+    /// Returns the last known leader, or a random node if the dialect does not reveal the leader.
     fn leader(&mut self) -> usize {
         let known = self.run.monitor.leader().and_then(node_index);
         known.unwrap_or_else(|| self.rng.random_range(0..NODES))
@@ -248,7 +249,7 @@ impl<'a> Scheduler<'a> {
     fn run_client(&mut self, client: usize) -> Checked {
         let (now, (pending, gives_up)) = (self.run.cluster.now, self.clients[client]);
         let patience = self.timeout.min(1000);
-        // An answered client pauses briefly, which bounds the length of the log.
+        // A client pauses briefly after it gets a reply, which bounds the length of the log.
         let is_ready = self.run.history.is_answered(pending) && now + patience * 3 / 4 >= gives_up;
         if now < gives_up && !is_ready {
             return Ok(());

@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 
 use super::finding::{Checked, Finding, Severity};
 
-/// The search gives up, without a verdict, beyond this many states.
+/// The search gives up without a verdict if it exceeds this many states.
 const MAX_STATES: usize = 200_000;
-/// Maelstrom's error codes that promise that the operation did not and will not happen.
+/// The Maelstrom error codes that guarantee that the operation did not and will not happen.
 const DEFINITE_ERRORS: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
 /// An operation on one key. Every written value is unique.
@@ -25,7 +25,8 @@ pub(super) enum Operation {
 
 #[derive(Debug, Clone, PartialEq)]
 enum Outcome {
-    /// It took effect. For a read, this is the value, or null if the key did not exist.
+    /// The operation took effect. For a read, this holds the value, or null if the key did not
+    /// exist.
     Done(Value),
     Failed,
     Unknown,
@@ -137,8 +138,8 @@ impl History {
         keys.into_iter().try_for_each(|key| self.check_key(key))
     }
 
-    /// Returns the values that the history depends on. An unanswered write of any other value can
-    /// be treated as lost, which keeps the search small.
+    /// Returns the values that the history depends on. An unanswered write of a value outside this
+    /// set can be treated as lost, which keeps the search small.
     fn observed_values(&self) -> BTreeSet<u64> {
         let mut observed = BTreeSet::new();
         for call in &self.calls {

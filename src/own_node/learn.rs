@@ -83,8 +83,9 @@ fn field_paths(names: &BTreeMap<String, Field>, packets: &[&Packet]) -> BTreeMap
     paths
 }
 
-/// Classifies a request by its fields. The name matters only if one structure serves several kinds,
-/// and for a pre-vote, which has the same fields as a RequestVote.
+/// Classifies a request by its fields. The request's name matters in only two cases: when one
+/// structure serves several kinds of request, and for a pre-vote, which has the same fields as a
+/// RequestVote.
 fn classify(name: &str, fields: &BTreeMap<Field, Path>) -> Option<Kind> {
     let (has, name) = (|field| fields.contains_key(&field), name.to_lowercase());
     let is_append = has(Field::PrevLogIndex) && has(Field::PrevLogTerm);
@@ -104,8 +105,8 @@ fn classify(name: &str, fields: &BTreeMap<Field, Path>) -> Option<Kind> {
 
 type Samples<'a> = Vec<(&'a Packet, &'a Packet)>;
 
-/// Classifies replies by the request that they answer. Returns the positive replies with their
-/// requests, by the request's signature.
+/// Classifies each reply by the request that it answers. Returns the positive replies with their
+/// requests, grouped by the request's signature.
 fn pair_replies<'a>(dialect: &mut Dialect, run: &[&'a Packet]) -> BTreeMap<String, Samples<'a>> {
     let mut pairs: BTreeMap<String, Samples<'a>> = BTreeMap::new();
     let mut unanswered: Vec<(&Packet, Kind)> = Vec::new();
@@ -154,7 +155,8 @@ fn origin(dialect: &Dialect, packet: &Packet, index: Field, term: Field) -> Orig
     Origin { index: dialect.field(&packet.body, index).as_i64().unwrap_or(0).clamp(-9, 9), term }
 }
 
-/// Reconstructs the last leader's log, and from it the layout of an entry and the commit origin.
+/// Reconstructs the last leader's log. From that log, infers the layout of an entry and where the
+/// node's commit index starts counting.
 fn learn_entries(dialect: &mut Dialect, appends: &[&Packet]) -> Option<()> {
     let number = |packet: &Packet, field| dialect.field(&packet.body, field).as_i64().unwrap_or(0);
     let last = appends.last()?;
@@ -166,7 +168,7 @@ fn learn_entries(dialect: &mut Dialect, appends: &[&Packet]) -> Option<()> {
             + 1;
         log.extend((first..).zip(dialect.entries_of(&packet.body)));
     }
-    // A gap means that the origin was misread.
+    // A gap in the log means that the starting index was inferred wrongly.
     if log.len() < 3 || log.keys().copied().ne(1..=log.len() as i64) {
         return None;
     }
@@ -183,7 +185,8 @@ fn learn_entries(dialect: &mut Dialect, appends: &[&Packet]) -> Option<()> {
     let candidates: Vec<&String> = pointers.iter().filter(is_term).collect();
     let named = candidates.iter().find(|pointer| pointer.to_lowercase().contains("term"));
     let entry_term = (*named.or(candidates.first().filter(|_| candidates.len() == 1))?).clone();
-    // A placeholder of term 0 that is sent like an entry would shift every index.
+    // If the node sent a placeholder of term 0 as though it were an entry, every index would be
+    // shifted.
     if log.values().any(|entry| value(entry, &entry_term).is_none_or(|own| own < 1 && term > 0)) {
         return None;
     }

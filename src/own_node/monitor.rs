@@ -1,4 +1,5 @@
-//! Checks the properties of the Raft paper's Figure 3 that a cluster's messages reveal.
+//! Checks those properties from Figure 3 of the Raft paper that can be observed in a cluster's
+//! messages.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Scripted peers and a client around one real node, n1.
+//! Simulates scripted peers and a client that talk to one real node, n1.
 
 use serde_json::{Value, json};
 
@@ -54,8 +54,9 @@ impl<'a> Peers<'a> {
         self.next_id
     }
 
-    /// Requires a basic step that every script builds on. With an inferred dialect, the failure
-    /// could be the tester's own, so the script is only inconclusive.
+    /// Fails unless the `holds` argument is true. This is used for basic behaviour that every
+    /// script relies on. If the dialect was inferred, the failure could be the tester's own
+    /// mistake, so the result is only inconclusive.
     pub fn require(&self, holds: bool, rule: &str) -> Checked {
         match (holds, self.dialect.is_declared) {
             (true, _) => Ok(()),
@@ -203,7 +204,8 @@ impl<'a> Peers<'a> {
         first.ok_or_else(inconclusive)
     }
 
-    /// Observes the leader for a few heartbeats, acknowledging the appends that `acknowledge` selects.
+    /// Observes the leader for a few heartbeats, and acknowledges each AppendEntries for which
+    /// `acknowledge` returns true.
     pub fn observe(&mut self, acknowledge: impl Fn(&Append) -> bool) -> Checked {
         let (mut seen, earliest) = (0, self.cluster.now + 200);
         let observed = self.wait(GRACE, |peers, sent, rpc| {

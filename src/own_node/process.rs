@@ -1,4 +1,4 @@
-//! One copy of the student's program, with limits on everything that it can do wrong.
+//! One running copy of the student's program, with limits that contain any misbehaviour.
 
 use std::collections::VecDeque;
 use std::ffi::OsString;
@@ -29,7 +29,7 @@ pub(super) struct Process {
     child: Child,
     stdin: ChildStdin,
     stdout: ChildStdout,
-    /// `None` once the node has closed it.
+    /// The node's standard error, or `None` once the node has closed it.
     stderr: Option<ChildStderr>,
     unwritten: Vec<u8>,
     partial_line: Vec<u8>,
@@ -99,7 +99,8 @@ impl Process {
         match self.stdin.write(&self.unwritten) {
             Ok(written) => drop(self.unwritten.drain(..written)),
             Err(error) if error.kind() == ErrorKind::WouldBlock => {}
-            // The node has closed its input. If it has exited, reading its output reports that.
+            // The node has closed its input. If the node has exited, that is reported when its
+            // output is read.
             Err(_) => self.unwritten.clear(),
         }
     }
@@ -156,7 +157,7 @@ impl Process {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // The group includes the children of a wrapper script.
+        // Kill the whole process group, because it includes the children of a wrapper script.
         let _ = killpg(Pid::from_raw(self.child.id().cast_signed()), Signal::SIGKILL);
         let _ = self.child.kill();
         let _ = self.child.wait();

@@ -1,7 +1,8 @@
 //! Short exchanges that each test one rule of Figure 2 on a single node.
 //!
-//! The scripted terms are multiples of 100, so the node's own elections do not reach them. A script
-//! reports a violation only on positive evidence, such as a granted vote or an announced commit.
+//! The scripted terms are multiples of 100, so the node does not reach those terms through its own
+//! elections. A script reports a violation only on positive evidence, such as a granted vote or an
+//! announced commit.
 
 use serde_json::json;
 
@@ -107,7 +108,7 @@ fn up_to_date(peers: &mut Peers<'_>) -> Checked {
     peers.fill_log(3)?;
     report_if(peers.request_vote("n3", 200, (6, 50))? == YES, Safety, "up-to-date-term")?;
     report_if(peers.request_vote("n3", 300, (1, 100))? == YES, Safety, "up-to-date-length")?;
-    // A node that ignores candidates while it has a leader (section 6) also refuses this one.
+    // A node that ignores candidates while it has a leader (section 6) also refuses this candidate.
     report_if(peers.request_vote("n3", 400, (1, 350))? == NO, Deviation, "newer-log-refused")
 }
 
@@ -165,7 +166,7 @@ fn step_down(peers: &mut Peers<'_>) -> Checked {
         .wait(PATIENCE, |_, sent, rpc| Ok(matches!(rpc, Rpc::Append(_)).then(|| sent.clone())))?;
     peers.require(heartbeat.is_some(), "send-heartbeats")?;
     peers.answer(&heartbeat.ok_or_else(inconclusive)?, Some(term + 100))?;
-    // Skip the messages that it wrote before it read the reply.
+    // Skip the messages that n1 wrote before it read the reply.
     peers.pause(500)?;
     let mut stale = 0;
     peers.wait(GRACE, |_, _, rpc| {
@@ -202,7 +203,7 @@ fn follower_commit(peers: &mut Peers<'_>) -> Checked {
     if peers.send_append("n3", &heartbeat)? != YES {
         return Err(inconclusive());
     }
-    // A follower's commit index becomes visible when it leads.
+    // A follower's commit index becomes visible only when the follower becomes the leader.
     peers.elect()?;
     report_if(peers.announced_commit >= 3, Safety, "follower-commit")
 }
@@ -233,7 +234,8 @@ fn stale_ack(peers: &mut Peers<'_>) -> Checked {
     for value in 1..=3 {
         peers.write(value)?;
     }
-    // A leader that waits for each reply before it sends more has no stale reply to misread.
+    // If the leader waits for each reply before it sends more, it never gets a stale reply that it
+    // could misread.
     let Ok((old, _)) = peers.hold_append(3) else { return Ok(()) };
     let new_term = (term / 100 + 1) * 100;
     if peers.append("n3", new_term, EMPTY, &[new_term])? != YES {

@@ -23,8 +23,9 @@ impl Shrinker<'_> {
         Some((finding, run.actions))
     }
 
-    /// Returns the finding of the shortest run found, which the cluster's recording then holds.
-    /// Returns `None` if the failure does not repeat exactly, so the node is not deterministic.
+    /// Returns the finding of the shortest failing run, and leaves that run in the cluster's
+    /// recording. Returns `None` if the failure does not repeat exactly, which means that the node
+    /// is not deterministic.
     pub fn shrink(&mut self, actions: &[Action]) -> Option<Finding> {
         let limit = self.cluster.steps + STEP_BUDGET;
         let (_, mut best) = self.fails(actions)?;
@@ -52,7 +53,8 @@ impl Shrinker<'_> {
         self.fails(&best).map(|(finding, _)| finding).filter(|_| self.cluster.records == first)
     }
 
-    /// Tries to remove each run of `chunk` actions, first keeping the time that passes in it.
+    /// Tries to remove each sequence of `chunk` actions. First tries replacing the sequence with a
+    /// wait of the same duration, and then tries removing it completely.
     fn remove_chunks(&mut self, best: &mut Vec<Action>, chunk: usize, limit: u64) {
         let mut end = best.len();
         while end > 0 && self.cluster.steps < limit {

@@ -46,7 +46,7 @@ pub(super) async fn listen(
 }
 
 async fn serve_peer(stream: TcpStream, inbox: Sender<Input>) -> Option<()> {
-    // The first frame only names the caller, which every envelope repeats.
+    // Skip the first frame. It only names the caller, and every envelope repeats that name.
     let mut frames = FramedRead::new(stream, wire::codec()).skip(1);
     loop {
         let envelope: Envelope = wire::decode(&frames.next().await?.ok()?).ok()?;
@@ -81,7 +81,8 @@ fn request(words: &[BytesFrame]) -> Option<Value> {
         _ => None,
     };
     let words: Vec<String> = words.iter().map(word).collect::<Option<_>>()?;
-    // Many nodes accept only integers, so a word that is one is sent as one.
+    // Many nodes accept only integer values, so a word that parses as an integer is sent as a JSON
+    // number.
     let value = |word: &String| word.parse::<i64>().map_or_else(|_| json!(word), Value::from);
     match (words.first()?.to_uppercase().as_str(), &words[1..]) {
         ("GET", [key]) => Some(json!({ "type": "read", "key": value(key) })),

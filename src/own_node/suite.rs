@@ -18,7 +18,8 @@ use super::{learn, observe};
 use crate::i18n::Message;
 use crate::world::Event;
 
-/// How many of a failure's messages, and of each node's lines of standard error, are reported.
+/// How many messages are reported for a failure. The next constant is the number of lines of
+/// standard error that are reported for each node.
 const SHOWN_MESSAGES: usize = 40;
 const SHOWN_STDERR: usize = 12;
 /// How many records go into a moment file.

@@ -34,7 +34,8 @@ pub(super) struct CoverPage {
     pub school: String,
     pub title: String,
     pub assignment: String,
-    /// Labels and values. The name and number come first, because graders look for them there.
+    /// Labels and values. The student's name and number come first, because graders look for them
+    /// there.
     pub rows: Vec<(String, String)>,
 }
 

@@ -11,8 +11,8 @@ use crate::world::volume::Copy;
 /// The largest number of rows in a table. Further rows are only counted.
 const ROW_LIMIT: usize = 4;
 
-/// The state of one union, volume or set of containers: a text for each row and column. Absent
-/// entries mean that there is nothing.
+/// The state of one union, one volume or all containers, as a text for each row and column. A
+/// missing entry stands for an empty cell.
 type Grid = BTreeMap<(String, String), String>;
 
 /// Returns a table for each union and volume that changed, and one for the containers.
@@ -35,7 +35,8 @@ pub(super) fn tables(before: &World, after: &World, texts: &Texts) -> Vec<Table>
         let caption = texts.with(id, &[("name", at.as_str().into())]);
         let (mut old, mut new) = (union_grid(before, at, texts), union_grid(after, at, texts));
         if is_new && mount.names.len() > 2 * ROW_LIMIT {
-            // Of a whole root file system, only the names in which the branches interact matter.
+            // If the union holds a whole root file system, show only the names for which the
+            // branches interact.
             let plain = mount
                 .names
                 .iter()

@@ -1,8 +1,8 @@
 //! Compares submissions: merges the files of one student, and detects copied runs.
 //!
-//! A student is identified by number, whatever the file's path. A copy is a run that also appears
-//! under another number: two real runs never have the same timing. The run's names and values,
-//! which derive from a student number, show whose it is.
+//! A student is identified by their student number, whatever the file's path. Two real runs never
+//! have the same timing, so a run is a copy if it also appears under another number. The names and
+//! values in a run derive from a student number, so they show whose run it is.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -18,8 +18,8 @@ const DIGITS: usize = 5;
 /// The largest number of distinct prefixes that are searched for the owner of a seed.
 const GROUPS: usize = 20;
 
-/// A passage longer than `start` characters is not written twice by coincidence. Only its first
-/// `end` characters are compared.
+/// Two students are assumed not to write the same passage by coincidence if it is longer than
+/// `start` characters. Only the first `end` characters of a passage are compared.
 const PASSAGE: std::ops::Range<usize> = 30..300;
 
 /// Compares the grades and leaves one row for each student. Drops archives whose files are also
@@ -49,8 +49,8 @@ pub fn compare(grades: &mut Vec<Grade>, course: &Course, key: &str) {
     }
 }
 
-/// Returns the uploader's name if the path contains it. Moodle starts the folder's name with it.
-/// Canvas starts the file's name with it, followed by two numbers.
+/// Returns the uploader's name if the path contains it. Moodle puts the name at the start of the
+/// folder name. Canvas puts it at the start of the file name, followed by two numbers.
 fn uploader(file: &str) -> Option<&str> {
     let mut parts = file.rsplit('/');
     let name = parts.next()?;
@@ -107,7 +107,8 @@ pub(crate) fn drop_companions(grades: &mut Vec<Grade>) {
     });
 }
 
-/// Guesses the owner of each unreadable file from its name, in which `submit` puts the number.
+/// Guesses the owner of each unreadable file from the file name, because `submit` puts the student
+/// number there.
 fn name_unreadable(grades: &mut [Grade]) {
     let lengths: BTreeSet<_> = grades.iter().map(|grade| grade.number.len()).collect();
     let is_number =
@@ -150,8 +151,9 @@ fn find_shared_passages(grades: &mut [Grade]) {
     }
 }
 
-/// Flags runs that are not the student's own: those that another student also submitted, those with
-/// another number's values, and those from before the student joined.
+/// Flags runs that are not the student's own. A run is flagged if another student also submitted
+/// it, if its values derive from another student number, or if it dates from before the student
+/// joined the course.
 fn find_foreign_runs(grades: &mut [Grade], key: &str) {
     let all = || {
         grades.iter().enumerate().flat_map(|(i, grade)| grade.runs.iter().map(move |run| (i, run)))
@@ -166,7 +168,8 @@ fn find_foreign_runs(grades: &mut [Grade], key: &str) {
             let others =
                 holders[&run.timing].iter().filter(|(_, other)| grades[*other].id != grade.id);
             let other = others.max_by_key(|(is_own, other)| (*is_own, Reverse(*other)));
-            // A run whose values belong to one student is that student's, whoever else has it.
+            // If a run's values derive from one student's number, the run belongs to that student,
+            // even if others also submitted it.
             match (other.filter(|(is_own, _)| *is_own || !run.is_own), numbers.get(&run.seed)) {
                 (Some((_, other)), _) => {
                     found.extend([Doubt::Copied { from: grades[*other].file.clone() }]);
@@ -176,7 +179,7 @@ fn find_foreign_runs(grades: &mut [Grade], key: &str) {
                 (None, None) => before.extend([&*run.lab]),
             }
         }
-        // The flag for a copy already names the owner of its values.
+        // The flag for a copied run already names the student whose values the run uses.
         let is_copy = |doubt: &Doubt| matches!(doubt, Doubt::Copied { .. });
         if found.iter().any(is_copy) {
             found.retain(is_copy);
@@ -191,8 +194,8 @@ fn find_foreign_runs(grades: &mut [Grade], key: &str) {
     grades.iter_mut().zip(found).for_each(|(grade, found)| grade.doubts.extend(found));
 }
 
-/// Finds the student numbers behind these seeds by trying every number that differs from one in the
-/// class only in its last digits.
+/// Finds the student numbers from which these seeds derive. Tries every number that differs only in
+/// its last digits from the number of a student in the class.
 fn numbers_of(seeds: &BTreeSet<u64>, key: &str, class: &[Grade]) -> HashMap<u64, String> {
     let like = |grade: &Grade| {
         let (same, last) =
@@ -205,7 +208,7 @@ fn numbers_of(seeds: &BTreeSet<u64>, key: &str, class: &[Grade]) -> HashMap<u64,
         .iter()
         .take(GROUPS)
         .flat_map(|(same, n)| last(*n).map(move |last| format!("{same}{last:0n$}")));
-    // Earlier releases hashed the key as it was typed.
+    // Earlier releases hashed the course key as it was typed.
     let keys = BTreeSet::from([key.to_lowercase(), identifier(key)]);
     let mut found = HashMap::new();
     for number in all {
@@ -250,9 +253,10 @@ fn is_same_student(a: &Grade, b: &Grade) -> bool {
     has_one_uploader || is_nameless || has_same_name
 }
 
-/// Keeps one file for each student: the one that they uploaded themselves, or else the latest. A
-/// file whose page names someone else never replaces the original, and gets its own row. So does a
-/// student who uploaded only another's work.
+/// Keeps one file for each student: the file that the student uploaded themselves or, failing that,
+/// the latest file. If a file's HTML page names someone else, the file gets its own row and never
+/// replaces the original. A student who uploaded only another student's work also gets their own
+/// row.
 fn keep_one_per_student(grades: &mut Vec<Grade>) {
     let says = |of: &Grade| of.doubts.iter().any(|doubt| matches!(doubt, Doubt::Says { .. }));
     grades.sort_by_cached_key(|of| {
@@ -287,7 +291,8 @@ fn keep_one_per_student(grades: &mut Vec<Grade>) {
                 grade.doubts.push(Doubt::Copied { from: own.file.clone() });
                 forged.push(grade);
             }
-            // The same submission again, in the second case under another student's number.
+            // The next two arms handle a duplicate of the same submission. In the second arm, the
+            // duplicate is filed under another student's number.
             Some(own) if is_same(own) && (is_given || is_named(&grade)) => {}
             Some(own) if is_same(own) => own.doubts.push(Doubt::Given { by: grade.file }),
             Some(own) => own.doubts.push(Doubt::Last { other: grade.file }),
@@ -309,7 +314,8 @@ fn keep_one_per_student(grades: &mut Vec<Grade>) {
         !kept.iter().any(|own| uploader(&own.file) == Some(by) && uploader_match(own) > 0)
     });
     for mut grade in forged {
-        // The row belongs to the student whom the page names, unless that student has one already.
+        // The row belongs to the student who is named in the HTML page, unless that student already
+        // has a row.
         let [name, number] = grade.claimed.take().unwrap_or_default();
         let is_taken = kept.iter().any(|other| other.id == identifier(&number));
         grade.number = if is_taken { String::new() } else { tidy_number(&number) };

@@ -1,8 +1,9 @@
-//! The course file: one YAML file that a teacher hands out and later grades with.
+//! The course file: one YAML file that a teacher hands out and later uses for grading.
 //!
-//! It holds the course key, the details for the report's cover, the pattern for file names, and the
-//! labs that count. A teacher's own lab is either a `folder` beside the file or, once the file is
-//! packed, the `files` of that folder.
+//! The file holds the course key, the details for the report's cover, the pattern for file names,
+//! and the labs that are graded. A teacher's own lab is given in one of two ways: the `folder`
+//! field names a folder beside the course file or, once the course file is packed, the `files`
+//! field holds the contents of that folder.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -19,12 +20,13 @@ use crate::lab::progress::Student;
 
 /// The size limit of a course file, in bytes.
 pub(crate) const LIMIT: u64 = 4 << 20;
-/// The largest number of brackets that may be open at once. The YAML parser is quadratic in it.
+/// The largest number of brackets that may be open at once. The YAML parser's running time is
+/// quadratic in this number.
 const NESTING_LIMIT: usize = 500;
 /// The longest file name that the pattern may give, in bytes, leaving space for an extension.
 const NAME_LIMIT: usize = 200;
 
-/// The labs that count if there is no course file.
+/// The labs that are graded if there is no course file.
 pub(crate) const ORIGINAL_LABS: [&str; 7] = [
     "raft-election-replication",
     "raft-partition-safety",
@@ -35,7 +37,7 @@ pub(crate) const ORIGINAL_LABS: [&str; 7] = [
     "lxc-image-service",
 ];
 
-/// The points that each lab is worth, by lab id. Labs that are not listed do not count.
+/// The points that each lab is worth, by lab id. Labs that are not listed are not graded.
 pub(crate) type Weights = BTreeMap<String, f64>;
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -77,7 +79,7 @@ impl CoverDetails {
     }
 }
 
-/// A lab that counts.
+/// A lab that is graded.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct CourseLab {
@@ -242,7 +244,8 @@ impl CourseFile {
     }
 }
 
-/// The placeholders of a file name pattern, three each for the number, name and class.
+/// The placeholders of a file name pattern. The student number, the name and the class each have
+/// three spellings.
 const PLACEHOLDERS: [&str; 9] =
     ["{number}", "{学号}", "学号", "{name}", "{姓名}", "姓名", "{class}", "{班级}", "班级"];
 

@@ -20,7 +20,8 @@ use crate::lab::progress::{Record, State, StepRecord};
 use crate::lab::session::{Outcome, QuestionLine};
 use crate::lab::{Course, Lab, Lang, Step, View, text, vars};
 
-/// The largest number of volumes, unions or containers that a lab's set-up names.
+/// The largest number of volumes, unions or containers that are named in the description of a lab's
+/// set-up.
 const SETUP_LIMIT: usize = 4;
 
 pub struct Paper {
@@ -47,7 +48,7 @@ pub(crate) enum Appendix {
 
 /// The labs that answer one question of the homework.
 pub struct Part {
-    /// The question; empty for labs that belong to none.
+    /// The homework question. Empty for the labs that belong to no question.
     pub asks: String,
     pub labs: Vec<LabPart>,
 }
@@ -60,7 +61,7 @@ pub struct LabPart {
     pub words: String,
     /// The steps that were started.
     pub steps: Vec<StepPart>,
-    /// The titles of the steps that were not started, if any other step was.
+    /// The titles of the steps that were not started. Empty if no step of the lab was started.
     pub open: Vec<String>,
     /// The number of steps in the lab.
     pub of: usize,
@@ -68,7 +69,8 @@ pub struct LabPart {
     pub tenths: (u32, u32),
     /// The lab's number in the report, from 1.
     pub(super) number: usize,
-    /// The earned and possible points after weighting; `None` if the lab does not count.
+    /// The earned and possible points after weighting; `None` if the lab does not count towards the
+    /// grade.
     pub(super) weighted: Option<(f64, f64)>,
     /// The lab's aim, in Markdown.
     pub(super) aim: String,
@@ -81,12 +83,13 @@ pub struct StepPart {
     pub title: String,
     pub standing: Standing,
     pub tenths: (u32, u32),
-    /// The record of the pass that earned the points.
+    /// The record of the successful attempt that earned the points.
     pub record: StepRecord,
     /// The transcript.
     pub typed: Vec<Typed>,
     pub asked: Vec<Asked>,
-    /// What the checks found, in Markdown; for a refuted step, why it failed.
+    /// What the checks found, in Markdown. If the checks fail on the step's evidence, this says
+    /// why.
     pub found: Vec<String>,
     pub story: Vec<Sentence>,
     pub pictures: Vec<Picture>,
@@ -215,7 +218,7 @@ impl Writer<'_> {
         for (index, step) in lab.steps.iter().enumerate() {
             let unfinished = hand_in.cover.labs.get(&lab.id).and_then(|it| it.steps.get(&step.id));
             let mut unfinished = unfinished.cloned().unwrap_or_default();
-            // Without evidence, a progress file's claim to have passed counts for nothing.
+            // A step that the progress file marks as passed earns nothing without evidence.
             if unfinished.state.is_done() {
                 (unfinished.state, unfinished.found) = (State::Begun, Vec::new());
             }
@@ -269,8 +272,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Returns the record that the page shows: a redo that passes the checks, or else the first
-    /// pass.
+    /// Returns the record that the report shows for a step. This is a redo if one passes the
+    /// checks, and otherwise the first successful attempt.
     fn shown_page(&self, lab: &Lab, step: &Step) -> Option<&Page> {
         let first = self.hand_in.page(&lab.id, &step.id)?;
         let is_redo =
@@ -353,7 +356,8 @@ impl Writer<'_> {
     }
 }
 
-/// Returns the step's own commands with the student's values, or those that replaced them.
+/// Returns the step's commands, with the student's values filled in. If the student ran a different
+/// command in place of one of them, returns that command instead.
 fn expected_commands(view: &View, page: &Page) -> Vec<String> {
     let value = |name: &str| {
         view.vars.get(name).or(page.record.names.get(name.trim_start_matches("was:"))).cloned()

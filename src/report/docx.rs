@@ -106,12 +106,12 @@ pub(crate) fn docx(paper: &Paper, texts: &Texts) -> io::Result<Vec<u8>> {
     Ok(file.into_inner())
 }
 
-/// The text of the run that a drawing replaces.
+/// The placeholder text that a drawing later replaces.
 const PLACEHOLDER: &str = "drawing";
 
-/// Puts each drawing in place of the text in a paragraph of the style `Figure`, because `docx-rs`
-/// cannot write shapes. Users' text is escaped, so it cannot imitate the tags that are searched
-/// for.
+/// Replaces the text of each paragraph in the style `Figure` with its drawing, because `docx-rs`
+/// cannot write shapes. Text from users is escaped, so it cannot imitate the tags that this
+/// function searches for.
 fn insert_drawings(xml: &str, drawings: Vec<String>) -> String {
     const FIGURE: &str = "<w:pStyle w:val=\"Figure\"";
     let text = format!("<w:t xml:space=\"preserve\">{PLACEHOLDER}</w:t>");
@@ -226,7 +226,8 @@ fn cover(cover: &CoverPage) -> Vec<Paragraph> {
     titles.chain(cover.rows.iter().map(row)).collect()
 }
 
-/// The report's title has the style `Title`, so its level 2 is Word's first heading level.
+/// Returns a heading. The report's title has the style `Title`, so level 2 of the report is Word's
+/// first heading level.
 fn heading(level: usize, text: &str, remark: &str) -> Paragraph {
     let heading = styled(&format!("Heading{}", level.max(2) - 1)).add_run(run(text));
     let remark_run = run(remark).size(16).disable_bold().color(hex(Colour::Dim));

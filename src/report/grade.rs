@@ -1,10 +1,10 @@
 //! Grades one submission and raises review flags for the teacher.
 //!
-//! [`grade`] repeats each step's checks on its evidence, using the grader's own labs.
+//! [`grade`] repeats each step's checks on the step's evidence, using the grader's own labs.
 //! [`super::copied_work`] then compares the submissions with each other.
 //!
-//! This shows that a submission is consistent, but not that the student worked alone. For that,
-//! each grade includes two questions about the student's own run.
+//! These checks show that a submission is consistent, but not that the student worked alone. To
+//! help the teacher verify that, each grade includes two questions about the student's own run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -36,12 +36,12 @@ pub struct Grade {
     pub file: String,
     pub number: String,
     pub name: String,
-    /// `None` if the teacher has to decide.
+    /// The points, or `None` if the submission needs the teacher's decision.
     pub points: Option<f64>,
     /// The points that apply if the teacher decides that this is the student's own work.
     pub if_own: Option<f64>,
     pub out_of: f64,
-    /// The course's steps, in order. Empty if the teacher has to decide.
+    /// The course's steps, in order. Empty if the submission needs the teacher's decision.
     pub steps: Vec<Step>,
     /// How many essays the student wrote. The teacher grades these by hand.
     pub explained: usize,
@@ -59,12 +59,12 @@ pub struct Grade {
     /// The fingerprints that [`super::copied_work`] compares.
     #[serde(skip)]
     pub(super) runs: Vec<Run>,
-    /// The checksum of the file and, for an archive, those of the files in it.
+    /// The checksum of the file and, for an archive, the checksums of the files in it.
     #[serde(skip)]
     pub(super) checksum: u32,
     #[serde(skip)]
     pub(super) holds: Vec<u32>,
-    /// The student number in the form in which numbers are compared.
+    /// The student number, normalised for comparison.
     #[serde(skip)]
     pub(super) id: String,
     /// The chain hash of the submission's last record.
@@ -103,9 +103,11 @@ pub(super) struct FirstAnswer {
 /// The fingerprint by which copies of a passed step are recognised.
 #[derive(Debug, Clone)]
 pub(super) struct Run {
-    /// A hash of the intervals between its events, which differ between any two real runs.
+    /// A hash of the intervals between the step's events. These intervals differ between any two
+    /// real runs.
     pub timing: u64,
-    /// The seed of its names and values, and whether that seed belongs to the student's number.
+    /// The seed of the run's names and values, and whether that seed derives from the student's
+    /// number.
     pub seed: u64,
     pub is_own: bool,
     /// The lab's title.
@@ -127,8 +129,8 @@ pub struct Step {
     pub why: String,
 }
 
-/// A review flag, most serious first. Those up to [`Doubt::Nobody`] withhold the points until the
-/// teacher decides.
+/// A review flag. The variants are ordered with the most serious first. The flags up to and
+/// including [`Doubt::Nobody`] withhold the points until the teacher decides.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case", tag = "doubt")]
 pub enum Doubt {
@@ -138,27 +140,30 @@ pub enum Doubt {
     Number { file: String },
     /// The HTML names a different student than the evidence does.
     Says { who: String },
-    /// The values belong to another number: it is that student's work, or a typo when joining.
+    /// The values derive from another student number. Either this is that student's work, or the
+    /// number was mistyped when joining the course.
     Seed { of: String },
     /// The uploader submitted only another student's work.
     Another { of: String },
-    /// These labs were done in another version, and the grader's checks fail on the evidence.
+    /// These labs were done with another version of the lab, and the grader's checks fail on the
+    /// evidence.
     Edition { labs: String },
     /// The file is not a readable submission.
     Unreadable { why: String },
-    /// All its work is on labs that the grader does not have.
+    /// All the work in the submission is on labs that the grader does not have.
     UnknownLab { labs: String },
     /// The student is on the roster but submitted nothing.
     Missing,
     /// The submission has no student number.
     Nobody,
-    /// Records were changed, added or removed after they were written. They do not count.
+    /// Records were changed, added or removed after they were written. Those records earn no
+    /// points.
     Edited { pages: usize },
-    /// The evidence does not support these steps. They do not count.
+    /// The evidence does not support these steps, so they earn no points.
     Refuted { steps: usize },
     /// The HTML was changed after it was written.
     Page,
-    /// It also has work on labs that the grader does not have.
+    /// Some of the work in the submission is on labs that the grader does not have.
     ExtraLab { labs: String },
     /// The student's number is not on the roster.
     NotOnRoster,
@@ -172,12 +177,13 @@ pub enum Doubt {
     Words { words: String, file: String },
     /// These labs were started before the student joined the course.
     Before { labs: String },
-    /// The student submitted several files. This one counts, and `other` does not.
+    /// The student submitted several files. This file is graded, and the file named in `other` is
+    /// not.
     Last { other: String },
 }
 
 impl Doubt {
-    /// Returns true if this is only a note, which honest students also get.
+    /// Returns true if the flag is only a note, which honest students can also get.
     pub fn is_note(&self) -> bool {
         matches!(self, Self::Before { .. } | Self::Last { .. })
     }
@@ -200,12 +206,12 @@ impl Grade {
         self.doubts.iter().any(|doubt| *doubt <= Doubt::Nobody)
     }
 
-    /// Orders rows by student number, with those that have none last.
+    /// Orders rows by student number. Rows without a number come last.
     pub(super) fn sort_key(&self) -> (bool, String, String) {
         (self.number.is_empty(), self.number.clone(), self.file.clone())
     }
 
-    /// Flags work on labs that are not among the `known` ones.
+    /// Flags work on labs that are not in the course `known`.
     pub(crate) fn flag_unknown_labs(&mut self, known: &Course) {
         let labs = self.labs_with_work.iter().map(String::as_str);
         let (counted, unknown): (Vec<_>, Vec<_>) = labs.partition(|lab| known.lab(lab).is_some());
@@ -423,10 +429,10 @@ fn efforts(hand_in: &HandIn, steps: &[Step], questions: &[StepQuestions<'_>]) ->
     steps.iter().filter_map(effort).collect()
 }
 
-/// Picks two of the labs' questions for an oral check, preferring those that mention the student's
-/// own values. The seed decides, so that neighbours get different questions. Only a step's first
-/// question is used, because later ones may depend on it. The two come from different labs if
-/// possible.
+/// Picks two of the labs' questions for an oral check, preferring questions that mention the
+/// student's own values. The choice depends on the seed, so that neighbours get different
+/// questions. Only a step's first question is used, because later ones may depend on it. The two
+/// questions come from different labs if possible.
 fn ask(
     hand_in: &HandIn,
     course: &Course,
@@ -453,7 +459,8 @@ fn ask(
     asked.into_iter().take(2).map(|(.., ask)| ask).collect()
 }
 
-/// Returns true if no student joined with the grader's key, which suggests that the key is wrong.
+/// Returns true if no student joined with the grader's course key, which suggests that the key is
+/// wrong.
 pub fn none_joined(grades: &[Grade]) -> bool {
     let mut students = grades.iter().filter(|grade| !grade.number.is_empty()).peekable();
     students.peek().is_some() && students.all(|grade| grade.doubts.contains(&Doubt::Key))

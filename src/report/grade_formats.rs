@@ -49,7 +49,8 @@ fn doubts(grade: &Grade, notes: bool, texts: &Texts) -> Vec<String> {
     lines.chain(if_own.map(|points| texts.with("grade-if-own", &[points]))).collect()
 }
 
-/// Lists the steps that lost points, and why. Four or more in one lab are only counted.
+/// Lists the steps that lost points, and why. If a lab has four or more such steps, only their
+/// number is given.
 fn lost(grade: &Grade, texts: &Texts) -> Vec<String> {
     let titles = |steps: &[Step]| match steps {
         [one, _, _, _, ..] => format!("{} ({})", one.lab, steps.len()),
@@ -197,8 +198,9 @@ pub(super) fn csv_row(cells: impl Iterator<Item = String>) -> String {
 }
 
 /// Formats Gradescope's results.json:
-/// <https://gradescope-autograders.readthedocs.io/en/latest/specs/>. If the teacher has to decide,
-/// the student sees a message and no score, because a hidden test also hides the total.
+/// <https://gradescope-autograders.readthedocs.io/en/latest/specs/>. If a submission needs the
+/// teacher's decision, the student sees a message and no score, because a hidden test also hides
+/// the total.
 pub fn gradescope(grade: &Grade, texts: &Texts) -> String {
     let test = |step: &Step| {
         let is_passed = ["passed", "edition"].contains(&step.status);
@@ -228,8 +230,8 @@ pub fn gradescope(grade: &Grade, texts: &Texts) -> String {
     format!("{:#}\n", json!({"output": output, "tests": tests}))
 }
 
-/// Formats JUnit XML: one suite for each student and one case for each step. A submission that the
-/// teacher has to decide on is an error, because it has neither passed nor failed.
+/// Formats JUnit XML: one suite for each student and one case for each step. A submission that
+/// needs the teacher's decision is reported as an error, because it has neither passed nor failed.
 pub fn junit(grades: &[Grade], texts: &Texts) -> String {
     let case = |lab: &str, title: &str, found: &str, why: &str| {
         let [lab, title, why] = [lab, title, why].map(escaped);

@@ -55,8 +55,8 @@ fn row<const N: usize>(cells: [&str; N]) -> String {
 
 /// Formats a file for Canvas's gradebook import.
 ///
-/// Canvas requires the first five columns in this order. It finds a student by `ID`, then by
-/// `SIS User ID`, `SIS Login ID` and name, and an assignment by its title.
+/// Canvas requires the first five columns in this order. Canvas looks a student up by `ID` first,
+/// then by `SIS User ID`, `SIS Login ID` and name. It looks an assignment up by its title.
 pub(crate) fn canvas<'a>(
     grades: &'a [Grade],
     roster: Option<&Roster>,

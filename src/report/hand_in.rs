@@ -30,7 +30,8 @@ use super::{escaped, one_line};
 pub(crate) const FILE_LIMIT: u64 = 16 << 20;
 /// The start of the comment that holds the compressed text.
 const MARK: &str = "<!-- terrarium hand-in ";
-/// The magic numbers of zip, gzip, rar, 7z and xz. That of tar is at offset 257.
+/// The magic numbers of zip, gzip, rar, 7z and xz. The magic number of tar is not listed, because
+/// it is at offset 257.
 const ARCHIVES: [&[u8]; 5] = [b"PK", b"\x1f\x8b", b"Rar!", b"7z\xbc\xaf", b"\xfd7zXZ"];
 /// The tag that marks a file as a report written by this program.
 pub const GENERATOR: &str = "<meta name=\"generator\" content=\"Terrarium\">";
@@ -45,7 +46,8 @@ pub struct Cover {
     /// The student's offset from UTC, in seconds.
     pub offset: i64,
     pub version: String,
-    /// The progress in each lab, by lab id. A step that is passed here counts only with evidence.
+    /// The progress in each lab, by lab id. A step that is marked as passed here earns points only
+    /// if there is evidence for it.
     pub labs: BTreeMap<String, Record>,
     /// The student's essays, by lab id.
     pub words: BTreeMap<String, String>,
@@ -72,7 +74,7 @@ pub struct HandIn {
     pub is_rewritten: bool,
     /// The name and number in the HTML, if they differ from those in the evidence.
     pub says: Option<String>,
-    /// The same name and number, separately.
+    /// The name and number from `says`, as separate strings.
     pub(crate) claimed: Option<[String; 2]>,
     pub(crate) presentation: Presentation,
 }
@@ -96,7 +98,8 @@ pub fn text(book: &str, cover: &Cover) -> io::Result<String> {
     presented_text(book, cover, &Presentation::default())
 }
 
-/// Returns the text of a submission, with the choices that its page was written with.
+/// Returns the text of a submission, including the presentation choices that were used to write its
+/// HTML page.
 pub(crate) fn presented_text(
     book: &str,
     cover: &Cover,
@@ -106,7 +109,8 @@ pub(crate) fn presented_text(
     Ok(format!("{book}{}", sealed_log::seal(book, &sealed_log::Versioned::new(&record))?))
 }
 
-/// Appends the submission's text to an HTML page as a comment, with a hash over both.
+/// Appends the submission's text to an HTML page as a comment, with a hash that covers both the
+/// page and the text.
 pub fn page_with(page: &str, text: &str) -> io::Result<String> {
     let mut packer = GzEncoder::new(Vec::new(), Compression::best());
     packer.write_all(text.as_bytes())?;

@@ -1,7 +1,7 @@
 //! Picks the commands that the short report shows.
 //!
-//! For each command that the step asks for, the closest one that the student ran is a key command.
-//! Typos, repetitions and unrelated commands are therefore left out.
+//! For each command that the step asks for, the most similar command that the student ran becomes a
+//! key command. Typos, repetitions and unrelated commands are therefore left out.
 
 use super::story::Command;
 
@@ -15,7 +15,8 @@ pub(super) fn mark(commands: &mut [Command], expected: &[String]) {
     for line in expected {
         let unused = commands.iter_mut().filter(|command| !command.is_key && !command.is_slip);
         let rated = unused.map(|command| (similarity(line, &command.typed.line), command));
-        // Of equally close commands, the last successful one is the attempt that worked.
+        // If several commands are equally similar, take the last successful one, because that is
+        // the attempt that worked.
         let best =
             rated.filter(|(rating, _)| *rating >= THRESHOLD).max_by(|(a, first), (b, second)| {
                 a.total_cmp(b).then(first.succeeded.cmp(&second.succeeded))

@@ -11,7 +11,7 @@ use super::{moment, one_line, printable};
 use crate::diagram::width::{clip, columns};
 use crate::i18n::Texts;
 
-/// The lines of output that the key commands of one step share.
+/// The total number of output lines that are shown for the key commands of one step.
 const STEP_OUTPUT_LINES: usize = 7;
 /// The longest line of output in the short report, in columns.
 const OUTPUT_COLUMNS: usize = 112;
@@ -278,8 +278,8 @@ impl<'a> Layout<'a, '_> {
     }
 }
 
-/// Shortens the commands' output to the lines that a step may have. Each command keeps at least one
-/// line, and the rest go to the commands in turn.
+/// Shortens the commands' output to the number of lines allowed for a step. Each command keeps at
+/// least one line, and the remaining lines are given to the commands in turn.
 fn abridged(commands: &[&Typed], texts: &Texts) -> Vec<Typed> {
     let has_content = |line: &&str| line.chars().any(|c| !c.is_whitespace() && !"-=".contains(c));
     let outputs: Vec<_> =
@@ -293,7 +293,7 @@ fn abridged(commands: &[&Typed], texts: &Texts) -> Vec<Typed> {
         .unwrap_or(1);
     let shorten = |(typed, lines): (&&Typed, &Vec<&str>)| {
         let is_wide = lines.iter().any(|line| columns(line.trim_end()) > OUTPUT_COLUMNS);
-        // The padding of a wide table is dropped before any of its text is.
+        // To shorten a wide table, drop its padding before dropping any of its text.
         let squeeze = |line: &str| match is_wide {
             true => line
                 .split("  ")

@@ -50,7 +50,7 @@ fn block(block: &Block<'_>, texts: &Texts) -> String {
     }
 }
 
-/// Returns one line of text in which nothing is markup.
+/// Escapes text so that it fits on one line and none of it is read as markup.
 fn escape(text: &str) -> String {
     let escape = |c: char| match c {
         '<' => "&lt;".into(),
@@ -62,7 +62,7 @@ fn escape(text: &str) -> String {
     one_line(text).chars().map(escape).collect()
 }
 
-/// Escapes what is markup only at the start of a line.
+/// Escapes the characters that are markup only at the start of a line.
 fn line_start(text: &str) -> String {
     let text = text.trim_start();
     if text.starts_with(['#', '-', '+', '=']) { format!("\\{text}") } else { text.into() }
@@ -75,7 +75,7 @@ fn span(span: &Span) -> String {
     let Some((before, after)) = span.text.split_once(core).filter(|_| !core.is_empty()) else {
         return one_line(&span.text);
     };
-    // Markdown dialects disagree on where a code span ends, so one is used only where no dialect
+    // Markdown dialects disagree on where a code span ends, so use a code span only if no dialect
     // could read its contents as markup.
     let is_safe_code = style.code && !core.contains(['`', '<', '[']);
     let mut text = if is_safe_code { format!("`{}`", one_line(core)) } else { escape(core) };
@@ -118,7 +118,8 @@ fn table(table: &Table) -> String {
 }
 
 fn mermaid(sequence: &Sequence) -> String {
-    // Mermaid's own entity codes keep a command's text from being syntax or HTML.
+    // Escape with Mermaid's own entity codes, so that a command's text is not read as Mermaid
+    // syntax or HTML.
     let safe = |text: &str| -> String {
         let is_plain = |c: char| !c.is_ascii() || c.is_alphanumeric() || " ,.:()/|'-".contains(c);
         one_line(text)

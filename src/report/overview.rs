@@ -124,7 +124,8 @@ fn hardest_questions(rows: &[StepRow<'_>], texts: &Texts) -> Table {
                 continue;
             };
             let count = wrong.values().sum();
-            // The wording differs between students, so that of one who answered wrongly is shown.
+            // The question's wording differs between students, so show the wording that was seen by
+            // a student who answered wrongly.
             let example =
                 answers.iter().find(|answer| answer.wrong_choice.as_deref() == Some(commonest));
             let ask = example.map_or(String::new(), |answer| answer.ask.replace(['`', '*'], ""));

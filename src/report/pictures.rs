@@ -49,8 +49,8 @@ impl Picture {
     }
 }
 
-/// Returns the snapshots of a step in a lab whose diagram is `about`. A cluster without a turning
-/// point gets none, because it looks as it did before.
+/// Returns the snapshots of a step. The `about` argument selects the lab's diagram. A Raft step
+/// without a turning point gets no snapshot, because the cluster looks as it did before.
 pub fn of(evidence: &Evidence, about: Option<About>, texts: &Texts) -> Vec<Picture> {
     let Some(about) = about else { return Vec::new() };
     let picture = |(mut world, event): (World, Option<Arc<Event>>)| {
@@ -81,8 +81,8 @@ pub fn of(evidence: &Evidence, about: Option<About>, texts: &Texts) -> Vec<Pictu
         .collect()
 }
 
-/// Draws the diagram without its trailing empty rows. Returns `None` if it only says that there is
-/// nothing to show.
+/// Draws the diagram without its trailing empty rows. Returns `None` if the diagram only says that
+/// there is nothing to show.
 fn drawn(world: &World, about: About, texts: &Texts, theme: &str) -> Option<Buffer> {
     // Clusters and bricks expand to fill their area, whereas a list takes only the rows it needs.
     let fills = about == About::Cluster || world.volume.latest().is_some();

@@ -22,13 +22,14 @@ use crate::lab::{Lab, Step};
 pub enum Standing {
     /// Not passed.
     Open,
-    /// The program demonstrated it.
+    /// The program demonstrated the step.
     Shown,
     /// Passed, and the evidence confirms it.
     Passed,
-    /// Recorded as passed, but a check fails on the evidence. Holds the first failure.
+    /// The step is recorded as passed, but a check fails on the evidence. The variant holds the
+    /// first failure.
     Refuted(Box<CheckResult>),
-    /// Its record was changed after it was written.
+    /// The step's record was changed after it was written.
     Edited,
     /// Passed in another version of the lab; this version's checks fail on the evidence.
     Edition,
@@ -82,7 +83,7 @@ pub(super) fn judge(page: &Page, lab: &Lab, step: &Step) -> Standing {
 
 fn is_passed_in_progress(hand_in: &HandIn, lab: &Lab, step: &Step) -> bool {
     let record = hand_in.cover.labs.get(&lab.id).and_then(|record| record.steps.get(&step.id));
-    // A restarted step is new again, but keeps the time at which it was passed.
+    // A restarted step returns to the "new" state, but keeps the time at which it was passed.
     record.is_some_and(|record| {
         record.state == State::Passed || record.passed_at.is_some() && record.state != State::Shown
     })
@@ -90,7 +91,7 @@ fn is_passed_in_progress(hand_in: &HandIn, lab: &Lab, step: &Step) -> bool {
 
 /// Rounds points to two decimals, which is what gradebooks show.
 pub(crate) fn rounded(points: f64) -> f64 {
-    // Adding zero turns -0, the sum of no floats, into 0.
+    // The sum of an empty list of floats is -0. Adding zero turns that into 0.
     (points * 100.0).round() / 100.0 + 0.0
 }
 

@@ -1,4 +1,5 @@
-//! The student's and the course's choices about the page. None of them changes a grade.
+//! The choices that the student and the course make about how the report is presented. None of
+//! these choices changes a grade.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +11,8 @@ use crate::lab::evidence::Page;
 #[serde(default)]
 pub(crate) struct Presentation {
     pub cover: CoverDetails,
-    /// The weights with which the page shows points. Empty if every lab counts in full.
+    /// The weights that the report applies when it shows points. Empty if every lab is worth its
+    /// full points.
     pub weights: Weights,
     pub commands: Vec<CommandChoice>,
     /// Steps that were passed a second time. The page shows these instead of the first pass.

@@ -53,7 +53,7 @@ pub(super) enum Kind {
     Note,
     /// What a step's checks found.
     Result,
-    /// Why a step does not count.
+    /// Why a step earns no points.
     Failure,
 }
 
@@ -196,7 +196,8 @@ impl Reader {
                 self.add(" ", self.style);
             }
         }
-        // A character reference such as `&#27;` produces a control character only now.
+        // Filter the text here, because a character reference such as `&#27;` becomes a control
+        // character only after parsing.
         let text = printable(text);
         match self.spans.last_mut() {
             Some(last) if last.style == style => last.text += &text,

@@ -20,7 +20,8 @@ const LIMIT: u64 = 8 << 20;
 /// The size limit of a workbook once it is unpacked, in bytes.
 const UNPACKED_LIMIT: u64 = 64 << 20;
 
-/// Headings of the student number, best first, in the form that [`heading`] returns.
+/// The headings that can label the student number column, best first, in the form that [`heading`]
+/// returns.
 const NUMBER: &[&str] = &[
     "学号",
     "学生学号",
@@ -82,8 +83,9 @@ impl Roster {
             )
         };
         let mut roster = Self::default();
-        // Each sheet with a header counts: registrars put each class on its own sheet. Of a CSV
-        // file's readings, only that with the right delimiter has a header with several columns.
+        // Use every sheet that has a header, because registrars put each class on its own sheet. A
+        // CSV file is parsed once for each delimiter, and only the right delimiter yields a header
+        // with several columns.
         let found = tables.iter().filter_map(|rows| Some((rows, Columns::find(rows)?)));
         let mut found: Vec<_> = found.collect();
         found.dedup_by(|a, b| a.0 == b.0);
@@ -160,7 +162,8 @@ impl Roster {
         self.index(number).map(|index| &self.students[index])
     }
 
-    /// Flags submissions that are not on the roster, and adds a row for each student without one.
+    /// Flags submissions from students who are not on the roster, and adds a row for each student
+    /// who submitted nothing.
     pub fn complete(&self, grades: &mut Vec<Grade>) {
         let mut submitted = vec![false; self.students.len()];
         for grade in grades.iter_mut().filter(|grade| !grade.number.is_empty()) {
@@ -243,7 +246,7 @@ fn heading(cell: &str) -> String {
     cell.split('(').next().unwrap_or_default().chars().filter(|c| c.is_alphanumeric()).collect()
 }
 
-/// Removes the wrappers with which spreadsheets keep a number as text: `="00123"` and `'00123`.
+/// Removes the wrappers that spreadsheets use to keep a number as text: `="00123"` and `'00123`.
 fn unquoted(cell: &str) -> String {
     let formula = cell.strip_prefix('=').and_then(|rest| rest.strip_prefix('"')?.strip_suffix('"'));
     formula.unwrap_or_else(|| cell.trim_matches(['"', '\''])).trim().into()
@@ -278,14 +281,14 @@ fn csv_rows(text: &str, delimiter: u8) -> Rows {
 
 fn cell_text(data: &Data) -> String {
     match data {
-        // A workbook stores only 15 digits of a number, so this is reported as rounded.
+        // A workbook stores only 15 digits of a number, so a longer number is reported as rounded.
         Data::Float(number) if *number >= 1e15 => format!("{number:E}").replace('E', "E+"),
         data => data.to_string(),
     }
 }
 
 fn xlsx_sheets(bytes: &[u8]) -> Result<Vec<Rows>, Message> {
-    // The sizes that an archive declares can be false, so they are measured.
+    // An archive can declare false sizes, so measure the real ones.
     let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(unreadable)?;
     let mut left = UNPACKED_LIMIT;
     for index in 0..archive.len() {

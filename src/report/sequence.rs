@@ -10,7 +10,8 @@ use crate::i18n::Texts;
 use crate::lab::evidence::Evidence;
 use crate::raft::{Role, Term};
 
-/// The largest number of rows in a diagram, unless more than that are deciding events.
+/// The largest number of rows in a diagram. A diagram can exceed it only if it has more deciding
+/// events than this.
 const ROW_LIMIT: usize = 13;
 /// The largest number of deciding events in a diagram.
 const DECIDING_LIMIT: usize = 20;
@@ -24,7 +25,7 @@ pub(super) struct Sequence {
     /// The participants, from left to right.
     pub lanes: Vec<Lane>,
     pub rows: Vec<Row>,
-    /// How many rows of some importance did not fit.
+    /// How many rows did not fit, not counting background rows.
     pub omitted: usize,
 }
 
@@ -47,7 +48,8 @@ pub(super) struct NodeState {
 /// How important a row is. The least important rows are dropped first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Weight {
-    /// The replication of a new leader's no-op, and replies after the majority.
+    /// The replication of a new leader's no-op, and replies that arrive after a majority has
+    /// replied.
     Background,
     Detail,
     #[default]
@@ -113,8 +115,9 @@ impl Sequence {
     }
 }
 
-/// Drops rows until the diagram fits, and returns how many rows above the background were dropped.
-/// The earliest rows of the lowest weight go first, because a step ends with what it is about.
+/// Drops rows until the diagram fits, and returns how many of the dropped rows were not background
+/// rows. The earliest rows of the lowest weight are dropped first, because a step's most relevant
+/// events come at its end.
 fn shorten(rows: &mut Vec<Row>) -> usize {
     let mut omitted = 0;
     let limits = [

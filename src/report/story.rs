@@ -34,18 +34,19 @@ pub struct Typed {
     pub output: String,
 }
 
-/// A command with what the report needs to know to select it.
+/// A command, with the information that decides whether the report shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Command {
     pub typed: Typed,
     pub succeeded: bool,
-    /// Whether it was mistyped, or only showed help.
+    /// Whether the command was mistyped, or only showed help.
     pub is_slip: bool,
-    /// Whether the short report shows it.
+    /// Whether the short report shows the command.
     pub is_key: bool,
 }
 
-/// Returns the step's commands in order, without slips and immediate repetitions.
+/// Returns the step's commands in order, without mistyped commands, help look-ups and immediate
+/// repetitions.
 pub fn typed(events: &[Arc<Event>], texts: &Texts) -> Vec<Typed> {
     let commands = commands(events, texts).into_iter().filter(|command| !command.is_slip);
     let mut typed: Vec<_> = commands.map(|command| command.typed).collect();
@@ -53,7 +54,8 @@ pub fn typed(events: &[Arc<Event>], texts: &Texts) -> Vec<Typed> {
     typed
 }
 
-/// Returns all commands of a step: those typed in the shell, and those run by a key of the screen.
+/// Returns all commands of a step: those typed in the shell, and those run by pressing a key on the
+/// screen.
 pub(crate) fn commands(events: &[Arc<Event>], texts: &Texts) -> Vec<Command> {
     let command = |event: &Arc<Event>| match &event.what {
         What::Typed { line, folder, status, output, .. } => {
@@ -77,8 +79,8 @@ pub(crate) fn commands(events: &[Arc<Event>], texts: &Texts) -> Vec<Command> {
     events.iter().filter_map(command).collect()
 }
 
-/// Returns true if a command was mistyped, or only showed the student something that is not
-/// recorded. Other failures are kept, because a refusal or a hang may be the point of the step.
+/// Returns true if a command was mistyped or was only a look-up, such as `--help` or a pager. Other
+/// failed commands are kept, because a refusal or a hang may be the point of the step.
 fn is_slip(line: &str, status: i32, output: &str) -> bool {
     let is_mistyped = || [": cd: ", "sage:", "--help"].iter().any(|text| output.contains(text));
     let is_lookup = ["clear", "--help", "| less"].iter().any(|end| line.ends_with(end));
@@ -210,10 +212,10 @@ fn is_command(entry: &EntryView) -> bool {
 /// Returns the world's state at up to `most` turning points of the step, oldest first, each with
 /// its event.
 ///
-/// The last turning point of each kind is used, and rare kinds take precedence. A truncated entry
-/// is shown while it still exists. The final state is included if nothing else is, and always for
-/// `stored` data, because the disks are read only at the end. A killed process is shown once the
-/// command that killed it has finished.
+/// The last turning point of each kind is used, and rare kinds take precedence. For a truncation,
+/// the state is taken while the entry still exists. The final state is included if there is no
+/// turning point. It is always included if the `stored` argument is true, because the disks are
+/// read only at the end. A killed process is shown once the command that killed it has finished.
 pub fn turns(evidence: &Evidence, most: usize, stored: bool) -> Vec<(World, Option<Arc<Event>>)> {
     let events = &evidence.events;
     let mut last: Vec<(u8, usize)> = Vec::new();

@@ -81,8 +81,8 @@ pub fn svg(light: &Buffer, dark: &Buffer, about: &str, palette: &mut Palette) ->
     svg + "</svg>"
 }
 
-/// Returns a row in which the empty cell after a wide character has that character's style, and
-/// without the quadrant characters that round a box's corners on the screen.
+/// Returns a copy of a row in which the empty cell after a wide character has that character's
+/// style. Also removes the quadrant characters that round a box's corners on the screen.
 fn joined_cells(row: &[Cell]) -> Vec<Cell> {
     let mut row = row.to_vec();
     for i in 0..row.len() {
@@ -125,7 +125,8 @@ fn backgrounds(
         if light != Color::Reset && (light, dark) != whole {
             let (class, x, width) =
                 (palette.class(light, dark), from * CELL.0, (to - from) * CELL.0);
-            // Slightly taller than the cell, or the page would show between the rows.
+            // Make the rectangle slightly taller than the cell, so that the page background does
+            // not show between the rows.
             let _ = write!(
                 svg,
                 "<path class=\"c{class} f\" d=\"M{x} {y}h{width}v{}h-{width}z\"/>",

@@ -56,8 +56,8 @@ impl Verb {
         matches!(self, Self::Node | Self::Kill | Self::Start | Self::Cut | Self::Heal)
     }
 
-    /// Returns the name in kebab case (`shell-up`). The id of its description is `verb-` plus the
-    /// name.
+    /// Returns the verb's name in kebab case (`shell-up`). The message id of the verb's description
+    /// is `verb-` followed by this name.
     pub fn name(self) -> String {
         let mut name = String::new();
         for c in format!("{self:?}").chars() {
@@ -97,8 +97,8 @@ pub enum Action {
     Lesson(Arc<View>),
     /// The lab's world is open.
     Opened,
-    /// The lab's world failed to open or has stopped, for this reason. An empty reason means that
-    /// the user left.
+    /// The lab's world failed to open or has stopped. The string gives the reason, and is empty if
+    /// the user left the lab.
     Closed(String),
     /// The world was replaced by a full snapshot.
     Snapshot,
@@ -109,7 +109,7 @@ pub enum Action {
     /// Bytes from the shell's terminal.
     Shell(Vec<u8>),
     ShellEnded,
-    /// This program is still running in the shell: ask before leaving.
+    /// The named program is still running in the shell, so the user must confirm before leaving.
     Busy(String),
 }
 
@@ -134,8 +134,9 @@ pub enum Effect {
     Lesson(Wish),
     /// Open an editor for the user's explanation of this lab.
     Tell(String),
-    /// Run this executable in the background with these arguments, in the original working
-    /// directory. The message with this id reports the file that it wrote.
+    /// Run Terrarium's own executable in the background with the given arguments, in the original
+    /// working directory. The first field is the id of the message that reports which file was
+    /// written.
     Aside(&'static str, Vec<String>),
     /// Save the language and the theme.
     Keep,
@@ -166,7 +167,7 @@ pub enum Wish {
     Undo,
     /// Reset the lab.
     Reset,
-    /// Show the solution, which marks the step as not scored.
+    /// Show the solution. The step is then marked as not scored.
     Solve,
     /// Answer a question: its id, and the id of the choice.
     Answer(String, String),

@@ -27,7 +27,7 @@ pub struct Hall {
     pub pressed: u64,
     /// Whether the reason for a failed check is displayed. The next command clears it.
     pub missed: bool,
-    /// Whether the step has already been restarted once. After a second failure it is skipped.
+    /// Whether the step has already been restarted once. If the step fails again, it is skipped.
     pub again: bool,
     /// Whether the screen is blanked, to direct attention to the speaker.
     pub dark: bool,
@@ -59,7 +59,7 @@ impl Typing {
         Some(letter)
     }
 
-    /// Returns the remaining text and Enter, to finish at once.
+    /// Returns the remaining text followed by Enter, so that the command can be completed at once.
     pub fn rest(self) -> String {
         self.rest + "\r"
     }

@@ -52,8 +52,8 @@ pub fn margin(area: Rect) -> Rect {
     Rect { width: area.width.saturating_sub(3), height: area.height.saturating_sub(top), ..inside }
 }
 
-/// Writes lines starting at `scroll`. If some do not fit, the last row gives their number and the
-/// key that shows them.
+/// Writes lines starting at index `scroll`. If some lines do not fit, the last row says how many
+/// are hidden and which key shows them.
 pub fn scrolled(
     scene: &Scene<'_>,
     lines: &[Line<'_>],

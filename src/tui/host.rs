@@ -28,7 +28,8 @@ pub struct Entrance {
     pub socket: PathBuf,
     /// The command prefix that runs a command inside the world.
     pub inside: Vec<OsString>,
-    /// The prefix for commands from a lab file. It refuses to run them if there is no sandbox.
+    /// The command prefix for commands from a lab file. With this prefix, a command is refused if
+    /// there is no sandbox.
     pub lines: Vec<OsString>,
 }
 

@@ -63,8 +63,8 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// Returns the key that leads back to the shell. The first Esc may be the prefix of another key, so
-/// two may be needed.
+/// Returns the key that leads back to the shell, with its description. The first Esc may be taken
+/// as the prefix of another key, so two presses may be needed.
 fn back(scene: &Scene<'_>) -> (String, String) {
     (
         if scene.ui.escaped || scene.ui.again.is_some() { "Esc" } else { "Esc Esc" }.to_owned(),
@@ -115,7 +115,8 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
             if ui.moment.is_some() {
                 return history_keys(scene, esc("short-shell"));
             }
-            // With a node selected, make space for its keys. Presentation mode has no hints.
+            // While a node is selected, make space for the keys that act on it. Presentation mode
+            // has no hints.
             let step: &[Verb] = match ui.passed() {
                 _ if ui.node.is_some() => &[],
                 _ if ui.playground.is_some() => &[Verb::Freeze, Verb::Reset],
@@ -185,7 +186,8 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
             let tab =
                 tab.map(|verb| ("Tab".to_owned(), scene.tr(&format!("short-{}", verb.name()))));
             let mut keys: Vec<_> = tab.into_iter().collect();
-            // After Esc a digit selects a node, so it answers only if there are no nodes.
+            // After Esc, a digit selects a node, so a digit answers the question only if there are
+            // no nodes.
             let esc =
                 if here { Some("") } else { scene.world.raft.nodes.is_empty().then_some("Esc ") };
             let digits = |question| {
@@ -243,7 +245,7 @@ fn describe_next(scene: &Scene<'_>, next: Option<Next>) -> String {
     scene.tr(id)
 }
 
-/// Returns `those` keys, followed by the keys that navigate the history.
+/// Returns the keys in the `those` argument, followed by the keys that navigate the history.
 fn history_keys(scene: &Scene<'_>, those: Vec<(String, String)>) -> Vec<(String, String)> {
     let [turn, why, share] =
         [Verb::Decisive, Verb::Why, Verb::Share].map(|verb| key_of(Where::Menu, verb));

@@ -20,7 +20,8 @@ pub enum Where {
 }
 
 impl Where {
-    /// Returns the name in lower case. The id of its description is `where-` plus the name.
+    /// Returns the context's name in lower case. The message id of the context's description is
+    /// `where-` followed by this name.
     pub fn name(self) -> String {
         format!("{self:?}").to_lowercase()
     }
@@ -31,9 +32,9 @@ impl Where {
 pub struct Row {
     /// The context in which the keys apply.
     pub place: Where,
-    /// The alternative keys: `k`, `up`, `ctrl-l`.
+    /// The keys, any of which triggers the verb: `k`, `up`, `ctrl-l`.
     pub keys: &'static [&'static str],
-    /// The operation that they trigger.
+    /// The operation that the keys trigger.
     pub verb: Verb,
 }
 

@@ -32,9 +32,10 @@ const GUIDE: u16 = 46;
 const BESIDE: u16 = 43;
 /// The width beyond which the guide's lines are too long to read comfortably.
 const WIDEST_GUIDE: u16 = 86;
-/// The minimum width of a storage diagram: three bricks, or a union of four branches.
+/// The minimum width of a storage diagram, which is enough for three bricks or for a union of four
+/// branches.
 const STORAGE: u16 = 52;
-/// The minimum width at which every partition of five nodes fits.
+/// The minimum width at which five nodes fit, however they are partitioned.
 const CLUSTER: u16 = 73;
 
 /// The area of each part of the screen. A hidden part has an empty area.
@@ -44,7 +45,7 @@ pub struct Layout {
     pub title: Rect,
     /// The bottom row.
     pub keys: Rect,
-    /// The rows between those two.
+    /// The rows between the top row and the bottom row.
     pub body: Rect,
     pub guide: Rect,
     /// The panes, starting with the main diagram.
@@ -122,8 +123,8 @@ fn hall((width, height): (u16, u16), pane: PaneId, shell: u16) -> Layout {
     Layout { keys, body, panes: vec![(pane, picture)], eras, shell, ..Layout::default() }
 }
 
-/// Returns the width of the guide in the `upper` part of the screen. A guide that does not fit
-/// takes the columns that a storage diagram can spare. The Raft diagram needs all of its columns.
+/// Returns the width of the guide in the upper part of the screen. If the guide does not fit, it
+/// takes the columns that a storage diagram can spare. The Raft diagram cannot spare any columns.
 fn guide_width(ui: &Ui, world: &World, main: PaneId, upper: Rect) -> u16 {
     if ui.playground.is_some()
         || !matches!(main, PaneId::Union | PaneId::Volume | PaneId::Container)
@@ -163,8 +164,9 @@ fn wide(ui: &Ui, world: &World, all: Layout, panes: &[PaneId]) -> Layout {
     }
 }
 
-/// Places the nodes, the union, the volume and the logs of the playground, with `main` first in the
-/// list. Any other main pane replaces the logs, which the node boxes then show instead.
+/// Places the playground's panes: the nodes, the union, the volume and the logs. The `main` pane
+/// comes first in the result. If `main` is not one of these four, it replaces the log pane, and the
+/// node boxes show the logs instead.
 fn overview(main: PaneId, upper: Rect, corner: Rect) -> Vec<(PaneId, Rect)> {
     let (cluster, storage) = beside(upper, (upper.width / 2).max(CLUSTER));
     let (union, rest) = split(storage, storage.height * 4 / 9);

@@ -1,5 +1,6 @@
 //! The speaker's notes for a demo: what to say, which commands come next, and the answers to the
-//! questions. They run in another terminal and follow the demo by polling its progress file.
+//! questions. The notes are shown in another terminal and follow the demo by polling its progress
+//! file.
 
 use std::convert::Infallible;
 use std::io::{self, stdout};
@@ -21,8 +22,8 @@ use crate::settings::Settings;
 /// How often the progress file is read.
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
-/// Shows the notes until Ctrl-C. `runs` returns the lab being presented, and `folder` is the demo's
-/// state folder. While no demo is running, explains how to start one.
+/// Shows the notes until Ctrl-C is pressed. The `runs` callback returns the lab being presented,
+/// and `folder` is the demo's state folder. While no demo is running, explains how to start one.
 pub fn run<'a>(runs: impl Fn() -> Option<&'a Arc<Lab>>, folder: &Path) -> io::Result<Infallible> {
     let (mut terminal, mut seen) = (Terminal::new(CrosstermBackend::new(stdout()))?, None);
     terminal.clear()?;
@@ -75,8 +76,8 @@ pub fn lines(view: &View, texts: &Texts, theme: &Theme, width: usize) -> Vec<Lin
     let head = |text: String| Line::from(Span::styled(text, theme.of(Paint::Bright)));
     let mut lines =
         vec![head(format!("{}/{steps}  {}", view.at + 1, view.title(lang))), Line::default()];
-    // The presenter skips commands before the last completed one, and `lab status`, which repeats
-    // the diagram.
+    // Omit the commands that the presenter skips: those before the last completed command, and `lab
+    // status`, which only repeats the diagram.
     let mut left = view.commands(lang);
     left.drain(..left.iter().rposition(|command| command.done).map_or(0, |last| last + 1));
     left.retain(|command| command.line != "lab status");

@@ -1,6 +1,6 @@
-//! Pages that cover the diagram until Esc: the legend, the keys, the full guide and the "why" page.
-//! The shell stays visible so that the user can type while reading. Only the help covers the whole
-//! screen.
+//! Pages that cover the diagram until the user presses Esc: the legend, the table of keys, the full
+//! guide and the "why" page. The shell stays visible so that the user can type while reading. Only
+//! the help covers the whole screen.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -46,8 +46,8 @@ pub fn extent(scene: &Scene<'_>, layout: &Layout) -> (usize, usize) {
     (inside.height.into(), lines(scene, inside.width.into()).len())
 }
 
-/// Returns the area of the open page. The "why" page leaves the guide visible, because its question
-/// may be about the causes.
+/// Returns the area of the open page. The "why" page leaves the guide visible, because the guide's
+/// question may be about the causes that the page lists.
 fn area(scene: &Scene<'_>, layout: &Layout) -> Option<Rect> {
     Some(match scene.ui.page.as_ref()? {
         Page::Guide => Rect { height: layout.eras.y - layout.body.y, ..layout.body },
@@ -111,8 +111,8 @@ fn keys(scene: &Scene<'_>, width: usize) -> Vec<Line<'static>> {
     lines
 }
 
-/// Returns the "why" page: the causes of an event, the earliest first, each with the Raft rule that
-/// applied. It also explains a missing majority.
+/// Returns the "why" page, which lists the causes of an event, the earliest first, each with the
+/// Raft rule that applied. If the cluster has no majority, the page explains that too.
 fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     let chain = events::chain(scene, seq);
     let names = events::names(chain.iter().copied(), width);
@@ -172,7 +172,7 @@ fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     lines
 }
 
-/// Returns the two logs whose mismatch caused a refusal, as they were at that time.
+/// Returns the two logs whose mismatch caused a refusal, as they were at the time of the refusal.
 fn logs(scene: &Scene<'_>, event: &Event, width: usize) -> Option<Vec<Line<'static>>> {
     // Use the state before the event, which still contains any removed entries.
     let then = scene.ui.past.at(event.seq - 1)?.world;

@@ -16,7 +16,7 @@ pub enum PaneId {
 }
 
 impl PaneId {
-    /// Returns the pane for the subject of a lab.
+    /// Returns the pane that shows the subject of a lab.
     pub fn of(about: Picture) -> Self {
         match about {
             Picture::Cluster => Self::Cluster,

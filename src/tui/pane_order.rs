@@ -1,4 +1,5 @@
-//! Decides which panes have something to show, and in which order they get a place.
+//! Decides which panes have something to show, and in which order they are given space on the
+//! screen.
 
 use super::screen_state::{PaneId, Ui};
 use crate::world::World;

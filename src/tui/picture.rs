@@ -60,7 +60,8 @@ pub fn volume(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     diagram::volume_or_request(&in_pane(scene, area), area, buffer);
 }
 
-/// Draws the path of the last request, or the volume if the volume's pane shows that path.
+/// Draws the path of the last request. If the volume's pane already shows that path, draws the
+/// volume instead.
 pub fn request(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     diagram::request_or_volume(&in_pane(scene, area), area, buffer);
 }
@@ -95,7 +96,7 @@ pub fn missing_majority(scene: &Scene<'_>, world: &World) -> Option<String> {
     headline::missing_majority(&scene.for_diagram(), world)
 }
 
-/// Returns an explanation if `event` is a command on a volume that has too few bricks running.
+/// Returns an explanation if `event` is a command that uses a volume with too few running bricks.
 pub fn lacks(scene: &Scene<'_>, event: &Event) -> Option<String> {
     diagram::volume::lacks(&scene.for_diagram(), event)
 }
@@ -132,7 +133,8 @@ pub mod request {
         request::is_followed(&scene.for_diagram())
     }
 
-    /// Returns the operation just sent to `brick`, its file, and whether it has arrived.
+    /// Returns the operation that was just sent to `brick`, the file it applies to, and whether the
+    /// operation has arrived.
     pub fn to<'a>(scene: &Scene<'a>, brick: &str) -> Option<(&'a str, &'a str, bool)> {
         request::to(&scene.for_diagram(), brick)
     }

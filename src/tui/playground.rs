@@ -8,7 +8,8 @@ use super::pane_id::PaneId;
 use crate::diagram::events::subject;
 use crate::world::{Event, What, World};
 
-/// The id that takes the place of a lab id. The world is named `lab-free-playground`.
+/// The id that the playground uses in place of a lab id. The playground's world is named
+/// `lab-free-playground`.
 pub(crate) const ID: &str = "free-playground";
 
 /// The state of the open playground.
@@ -16,7 +17,8 @@ pub(crate) const ID: &str = "free-playground";
 pub struct Playground {
     /// The main pane.
     pub focus: PaneId,
-    /// The number and time of the last event before this visit.
+    /// The sequence number and time of the last event before the user opened the playground this
+    /// time.
     pub since: (u64, u64),
 }
 
@@ -70,13 +72,14 @@ impl Playground {
         }
     }
 
-    /// Returns the main pane and the one that best complements it.
+    /// Returns the main pane and the pane that best complements it.
     pub(super) fn panes(self) -> Vec<PaneId> {
         let shows_logs = matches!(self.focus, PaneId::Cluster | PaneId::Events);
         vec![self.focus, if shows_logs { PaneId::Log } else { PaneId::Events }]
     }
 
-    /// Returns the ids of the short and the long text that suggest commands for the main pane.
+    /// Returns the ids of two messages, one short and one long, that suggest commands for the main
+    /// pane.
     pub(super) fn examples(self, world: &World) -> [&'static str; 2] {
         match self.focus {
             _ if world.name == crate::world::OWN_NODE_WORLD => ["own-guide-brief", "own-guide"],

@@ -11,7 +11,7 @@ use crate::lab::session::{CommandLine, Outcome, Phase};
 use crate::raft::Role;
 use crate::world::World;
 
-/// How long to wait for a command to take effect, in microseconds: the time of two elections.
+/// How long to wait for a command to take effect, in microseconds. This allows for two elections.
 const EFFECT_TIMEOUT: u64 = 20_000_000;
 
 /// The next action of the presenter's key.
@@ -45,7 +45,7 @@ impl Ui {
         let left = (hall.asks..questions.len())
             .filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)));
         let asks = left.filter(|_| open.is_some()).nth(usize::from(hall.told.is_none()));
-        // If only a restart can rescue the step, its questions are asked again.
+        // If the step can only be passed after a restart, its questions are asked again.
         let needs_restart = lesson.is_told_for_good();
         if lesson.phase == Phase::Acting
             && (needs_restart || !world.frozen && self.is_by_hand(lesson))
@@ -59,8 +59,8 @@ impl Ui {
         let offer = self.offer();
         let first =
             self.first(world, lesson, if let Some(Offer::Line(line)) = &offer { line } else { "" });
-        // Reveal an answer only while the world demonstrates it: not before the commands have run,
-        // and not after their effect was undone.
+        // Reveal an answer only while the state of the world demonstrates that answer: not before
+        // the commands have run, and not after their effect was undone.
         let done = lines.iter().filter(|line| line.done).count();
         let is_demonstrated =
             |truth: &&Truth| truth.plain || lesson.holds || (1..lines.len()).contains(&done);
@@ -89,8 +89,8 @@ impl Ui {
             (Phase::Acting, _) if self.now < hall.ended + NOTES => Next::Wait("hall-notes"),
             (Phase::Acting, _) if first.is_some() => Next::Line(first.unwrap_or_default()),
             (Phase::Acting, _) if !lesson.holds && Self::is_outdated(world, lesson) => {
-                // If no command has run yet, the next leader will take over the role, so wait for
-                // it.
+                // If no command has run yet, the commands will refer to the next leader, so wait
+                // until one is elected.
                 if done == 0 && self.now < hall.ended + EFFECT_TIMEOUT {
                     Next::Wait("hall-notes")
                 } else {
@@ -117,7 +117,8 @@ impl Ui {
         })
     }
 
-    /// Returns whether commands remain that need frozen time, such as delivering messages by hand.
+    /// Returns whether any remaining command needs time to be frozen, such as a command that
+    /// delivers a message by hand.
     fn is_by_hand(&self, lesson: &View) -> bool {
         let left = |command: &CommandLine| {
             !command.done && !["lab thaw", "lab status"].contains(&&*command.line)
@@ -126,7 +127,7 @@ impl Ui {
         still && !lesson.holds && lesson.commands(self.texts.lang()).iter().any(left)
     }
 
-    /// Returns whether a remaining command refers to a leader that is no longer the leader.
+    /// Returns whether a remaining command refers to a former leader as the leader.
     fn is_outdated(world: &World, lesson: &View) -> bool {
         let Some(kept) = lesson.record.steps.get(&lesson.step().id) else { return false };
         let leads = |name| {

@@ -20,7 +20,8 @@ use nix::unistd::{Pid, setsid, tcgetpgrp};
 
 use crate::i18n::Message;
 
-/// The names of shells. Leaving while one is in the foreground loses no work.
+/// The names of known shells. The user loses no work by leaving the lab while one of these is in
+/// the foreground.
 const SHELLS: [&str; 9] =
     ["sh", "bash", "dash", "zsh", "fish", "ash", "busybox", "ksh", "terrarium"];
 
@@ -40,8 +41,8 @@ pub enum Output {
 }
 
 impl Pty {
-    /// Starts `argv` on a new terminal of this size. `out` receives the output and may block; it
-    /// returns false to stop reading.
+    /// Starts `argv` on a new terminal of this size. The `out` callback receives the output and may
+    /// block. Reading stops when the callback returns false.
     pub fn start(
         argv: Vec<OsString>,
         (columns, rows): (u16, u16),

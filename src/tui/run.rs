@@ -48,7 +48,7 @@ pub enum Gone {
     Signal(i32),
 }
 
-/// A message to the loop from another thread. The number identifies one opening of a lab, so that
+/// A message to the loop from another thread. The number changes each time a lab is opened, so that
 /// late messages from a closed lab can be dropped.
 enum Mail {
     Signal(i32),
@@ -60,8 +60,8 @@ enum Mail {
     Lesson(u64),
 }
 
-/// Starts a thread that sends this process SIGHUP when the terminal hangs up. The kernel signals
-/// only the terminal's own session, and under `su -c` the screen is in another one.
+/// Starts a thread that sends SIGHUP to this process when the terminal hangs up. The kernel signals
+/// only the terminal's own session, and under `su -c` the screen runs in a different session.
 pub(super) fn hang_up_with_the_terminal() {
     std::thread::spawn(|| {
         let stdin = std::io::stdin();
@@ -71,7 +71,7 @@ pub(super) fn hang_up_with_the_terminal() {
     });
 }
 
-/// A lab to restart immediately in presentation mode. Leaving it exits the program.
+/// A lab that is restarted immediately in presentation mode. Leaving this lab exits the program.
 pub struct Demo {
     pub lab: String,
     /// The step to start at, if not the first.
@@ -86,7 +86,8 @@ pub fn run(host: Host, demo: Option<Demo>) -> io::Result<Gone> {
     start(host, demo, None)
 }
 
-/// Runs the screen, starting in the playground. With `reset`, its saved world is deleted first.
+/// Runs the screen, starting in the playground. If `reset` is true, the playground's saved world is
+/// deleted first.
 pub(crate) fn run_playground(host: Host, reset: bool) -> io::Result<Gone> {
     start(host, None, Some(reset))
 }
@@ -410,8 +411,8 @@ impl EventLoop {
         }))
     }
 
-    /// Runs this executable in the background, then shows the message `message_id` with the file
-    /// that it wrote.
+    /// Runs Terrarium's own executable in the background, then shows the message `message_id` with
+    /// the name of the file that was written.
     fn run_in_background(&self, message_id: &'static str, words: Vec<String>) {
         let (mail, texts) = (self.mail.clone(), self.ui.texts);
         std::thread::spawn(move || {
@@ -450,7 +451,7 @@ impl EventLoop {
     fn send(&self, command: crate::world::Command) {
         let Some(lab) = &self.lab else { return };
         let mail = self.mail.clone();
-        // The diagram shows a success, so report only errors.
+        // The diagram already shows when a command succeeds, so report only errors.
         lab.client.send("screen", command, move |outcome| {
             outcome
                 .err()
@@ -485,7 +486,7 @@ impl EventLoop {
         self.retake()
     }
 
-    /// Takes the terminal again after another program may have used it.
+    /// Takes control of the terminal again, because another program may have used it.
     fn retake(&mut self) -> io::Result<()> {
         self.due = Due::Now;
         self.screen.retake()

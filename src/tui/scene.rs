@@ -14,9 +14,9 @@ use super::theme::Paint;
 #[derive(Clone, Copy)]
 pub struct Scene<'a> {
     pub world: &'a World,
-    /// Its wall time, microseconds since the epoch.
+    /// The wall time of the displayed state, in microseconds since the epoch.
     pub now: u64,
-    /// Its recent messages and clocks.
+    /// The recent messages and clocks at that time.
     pub pulse: &'a Pulse,
     /// Whether the user chose an earlier moment. This is false when the diagram slows down by
     /// itself.
@@ -34,7 +34,7 @@ impl<'a> Scene<'a> {
         Self { world, now, pulse, past: ui.moment.is_some() && (ui.lent || ui.replay), ui }
     }
 
-    /// Converts this into the input of a diagram, without the lab step or the layout.
+    /// Converts the scene into the input of a diagram, leaving out the lab step and the layout.
     pub(super) fn for_diagram(&self) -> diagram::scene::Scene<'a> {
         let ui = self.ui;
         diagram::scene::Scene {
@@ -55,7 +55,8 @@ impl<'a> Scene<'a> {
         self.past && !self.ui.replay
     }
 
-    /// Returns the number and time of the last event before the user's turn in this step.
+    /// Returns the sequence number and time of the last event before the user took control in this
+    /// step.
     pub fn begun(&self) -> (u64, u64) {
         if let Some(playground) = self.ui.playground {
             return playground.since;

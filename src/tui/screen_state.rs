@@ -24,7 +24,8 @@ use crate::i18n::Texts;
 /// The minimum width at which the guide is beside the diagram.
 pub const WIDE: u16 = 120;
 
-/// How long a notice stays per column of text, in microseconds. It counts as at least 60 columns.
+/// How long a notice stays visible for each column of its text, in microseconds. A short notice is
+/// treated as 60 columns long.
 const NOTICE: u64 = 100_000;
 
 /// The state of the screen.
@@ -53,12 +54,13 @@ pub struct Ui {
     pub lent: bool,
     /// The latest feedback. It stays until the user's next action.
     pub matter: Option<Matter>,
-    /// The id of the question that the user is reading. It stays until it is answered correctly.
+    /// The id of the question that the user is reading. The question stays until it is answered
+    /// correctly.
     pub reads: Option<String>,
     /// An action that is waiting for Enter to confirm it, with its prompt and the time of the
     /// request.
     pub again: Option<(Verb, String, u64)>,
-    /// Whether the screen's last key was Esc. A second Esc returns to the shell.
+    /// Whether the last key that the screen handled was Esc. A second Esc returns to the shell.
     pub escaped: bool,
     /// The number of times that the user has switched panes.
     pub turned: usize,
@@ -66,7 +68,7 @@ pub struct Ui {
     pub whole: Whole,
     /// The page that covers the diagram.
     pub page: Option<Page>,
-    /// The first visible line of that page.
+    /// The first visible line of the open page.
     pub scroll: usize,
     /// The first visible line of the guide.
     pub guide_scroll: usize,
@@ -80,7 +82,7 @@ pub struct Ui {
     pub past: Past,
     /// The earlier moment that is displayed.
     pub moment: Option<Moment>,
-    /// The moment that was displayed before the last key returned to the present.
+    /// The moment that was displayed until the last key press returned the screen to the present.
     pub left: Option<Moment>,
     /// The running playback, if any.
     pub plays: Option<Play>,
@@ -88,11 +90,11 @@ pub struct Ui {
     pub decision: Option<u64>,
     /// The shell's terminal.
     pub shell: Shell,
-    /// Whether a command has finished that the session has not evaluated yet. No command is
-    /// suggested until it has.
+    /// Whether a command has finished but the session has not evaluated it yet. No command is
+    /// suggested until the evaluation is done.
     pub unjudged: bool,
-    /// Deferred keys: Enter and later keys while a step is being prepared, or a digit during a
-    /// check. They are processed afterwards.
+    /// Keys whose processing is deferred. While a step is being prepared, these are Enter and every
+    /// key after it. During a check, a digit is deferred.
     pub waits: Vec<KeyEvent>,
     /// The command that the screen is typing for the user.
     pub typing: Option<Typing>,
@@ -121,7 +123,7 @@ pub enum Whole {
     /// No pane is zoomed.
     #[default]
     None,
-    /// The diagram. Typing restores the shell.
+    /// The diagram is zoomed. Typing makes the shell visible again.
     Picture,
     Shell,
 }
@@ -174,8 +176,9 @@ impl Ui {
         self.playground.is_none() || Playground::supports(verb)
     }
 
-    /// Returns whether the list has its last entry, the playground. The entry appears only once the labs are
-    /// loaded, so that an early Enter cannot open it instead of the first lab.
+    /// Returns whether the list includes the playground, which is its last entry. The entry appears
+    /// only once the labs are loaded, so that an early Enter cannot open the playground instead of
+    /// the first lab.
     pub(super) fn lists_playground(&self) -> bool {
         !self.cards.is_empty() || !self.no_cards.is_empty()
     }
@@ -222,8 +225,8 @@ impl Ui {
             Outcome::AsSaid(_) => 5,
         };
         if let Some(hall) = &self.hall {
-            // Ask every question before any command runs. Then show the first one whose answer is
-            // known.
+            // Ask every question before any command runs. After that, show the first question whose
+            // answer is known.
             let open = || {
                 (0..questions.len())
                     .filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)))
@@ -236,7 +239,8 @@ impl Ui {
                 .or_else(|| open().next())?;
             return Some(questions.swap_remove(at));
         }
-        // Among equals, prefer the last one answered: the user may want to change that answer.
+        // If several questions rank equally, prefer the one that was answered last, because the
+        // user may want to change that answer.
         let at = (0..questions.len()).min_by_key(|at| {
             let question = &questions[*at];
             (rank(question), !self.was_answered_last(question))
@@ -245,8 +249,8 @@ impl Ui {
             .then(|| questions.swap_remove(at))
     }
 
-    /// Returns whether a digit answers the question. It does not if the question is hidden, or if
-    /// the audience is seeing or about to see the answer.
+    /// Returns whether pressing a digit answers the question. Returns false if the question is
+    /// hidden, or if the audience is seeing or about to see the answer.
     pub fn hears(&self) -> bool {
         let is_seen =
             self.whole == Whole::None && !matches!(self.page, Some(Page::Signs | Page::Keys));
@@ -283,7 +287,8 @@ impl Ui {
         self.matter.clone().filter(|_| !self.passed()).filter(stands)
     }
 
-    /// Returns the suggestion at the prompt: the step's next command, or else how to continue.
+    /// Returns the suggestion at the prompt: the step's next command or, if there is none, how to
+    /// continue.
     pub fn offer(&self) -> Option<Offer> {
         if self.playground.is_some() {
             return Some(Offer::Do(Verb::Turn));
@@ -369,8 +374,8 @@ pub enum Matter {
     Returned,
 }
 
-/// Returns the digit for each choice of a question. If the choices start with distinct digits (`3`,
-/// `3 votes`), those are used.
+/// Returns the digit key for each choice of a question. If the choices start with distinct digits
+/// (`3`, `3 votes`), those digits are used as the keys.
 pub fn digits(question: &QuestionLine) -> Vec<char> {
     let number = |text: &str| {
         text.split(|c: char| !c.is_ascii_digit()).next().unwrap_or_default().parse::<char>().ok()

@@ -20,9 +20,9 @@ use marks::{Marks, Piece};
 
 /// The shell's start file.
 const START: &str = include_str!("../../assets/lab.bashrc");
-/// Starts bash and passes it the start file through a descriptor, because any file inside a world
-/// would be visible to the user. Without bash, falls back to another shell, whose prompt has no
-/// marks.
+/// Starts bash and passes the start file through a file descriptor, because any file inside a world
+/// would be visible to the user. If bash is missing, falls back to another shell, whose prompt has
+/// no marks.
 const LAUNCH: &str = "export TERRARIUM_LANGUAGE=$2; cd \"${1:-.}\" 2>/dev/null; if command -v bash >/dev/null; then exec bash --rcfile /proc/self/fd/9 -i 9<<END\n$0\nEND\nfi; exec \"${SHELL:-/bin/sh}\"";
 
 /// A shell command that selects a UTF-8 locale if the user's locale is missing or unset, so that
@@ -30,7 +30,7 @@ const LAUNCH: &str = "export TERRARIUM_LANGUAGE=$2; cd \"${1:-.}\" 2>/dev/null; 
 pub const UTF_8: &str = "[ \"$(locale charmap 2>/dev/null)\" = UTF-8 ] || export LC_ALL=C.UTF-8; ";
 
 /// Returns the command that starts the lab's shell in `folder` (if not empty), with messages in
-/// `language`. It follows the prefix that enters the world.
+/// `language`. The caller appends this command to the prefix that enters the world.
 pub fn words(folder: &str, language: &str) -> [OsString; 6] {
     ["sh", "-c", &(UTF_8.to_owned() + LAUNCH), START, folder, language].map(OsString::from)
 }
@@ -47,7 +47,7 @@ pub struct Shell {
     marks: Marks,
     /// The end of the prompt: its line (counted from the start of the scrollback) and column.
     prompt: Option<(usize, u16)>,
-    /// The line of the last command, counted in the same way.
+    /// The line of the last command, counted from the start of the scrollback.
     command: usize,
     /// Whether input has been sent since the shell last wrote anything.
     unheard: bool,
@@ -194,8 +194,8 @@ impl Shell {
         self.prompt.is_none() && self.screen().is_some_and(|screen| !screen.contents().is_empty())
     }
 
-    /// Returns whether the running command is another shell at its prompt, on a server or in a
-    /// container.
+    /// Returns whether the running command is a nested shell (on a server or in a container) that
+    /// is waiting at its prompt.
     pub fn is_another(&self) -> bool {
         let at_prompt = |screen: &vt100::Screen| {
             let (row, column) = screen.cursor_position();
@@ -211,9 +211,9 @@ impl Shell {
         !self.unheard && self.prompt().is_some_and(|typed| typed.is_empty())
     }
 
-    /// Returns whether a key pressed now would start a line. This is false shortly after another
-    /// key, because a fast typist is ahead of the echo and other output can be mistaken for it. It
-    /// is true before the first prompt appears.
+    /// Returns whether a key pressed now would start a new line. Returns false shortly after
+    /// another key, because a fast typist is ahead of the echo and other output can be mistaken for
+    /// the echo. Returns true before the first prompt appears.
     pub fn begins(&self, now: u64) -> bool {
         let starts =
             !self.touched && self.screen().is_some_and(|screen| screen.contents().is_empty());

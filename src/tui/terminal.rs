@@ -69,7 +69,7 @@ impl Screen {
         self.lend(stop_group)
     }
 
-    /// Restores the terminal while `to` runs.
+    /// Restores the terminal to its normal state while the `to` callback runs.
     pub fn lend(&mut self, to: impl FnOnce()) -> io::Result<()> {
         give_back();
         to();
@@ -92,9 +92,9 @@ impl Screen {
     }
 }
 
-/// Marks the second cell of each wide character, so that it differs from any later content and is
-/// redrawn. A terminal clears both cells when one is overwritten, but ratatui does not account for
-/// that.
+/// Marks the second cell of each wide character, so that the cell differs from any later content
+/// and is redrawn. A terminal clears both cells when one is overwritten, but ratatui does not
+/// account for that.
 fn mark_halves(buffer: &mut Buffer) {
     for i in 1..buffer.content.len() {
         let before = buffer.content[i - 1].symbol();
@@ -113,8 +113,8 @@ impl Drop for Screen {
 /// Queries the terminal's background colour (OSC 11).
 const QUERY_BACKGROUND: &str = "\x1b]11;?\x1b\\";
 
-/// Parses the reply to that query. It arrives as key presses (Alt-], `11;rgb:ffff/ffff/ffff`,
-/// Alt-\) and may be late or missing, so the screen never waits for it.
+/// Parses the terminal's reply to `QUERY_BACKGROUND`. The reply arrives as key presses (Alt-],
+/// `11;rgb:ffff/ffff/ffff`, Alt-\) and may be late or missing, so the screen never waits for it.
 #[derive(Debug, Default)]
 pub struct Answer {
     heard: Option<String>,
@@ -174,8 +174,8 @@ fn take() -> io::Result<()> {
     Ok(())
 }
 
-/// Restores the terminal if it is still taken. Errors are ignored, because the terminal may be
-/// gone.
+/// Restores the terminal if the screen still controls it. Errors are ignored, because the terminal
+/// may be gone.
 pub fn give_back() {
     if TAKEN.swap(false, SeqCst) {
         let _ = queue!(stdout(), DisableBracketedPaste, LeaveAlternateScreen, Show);
@@ -184,8 +184,8 @@ pub fn give_back() {
     }
 }
 
-/// Stops the whole process group, as Ctrl-Z does, because the parent shell waits for all of it.
-/// Returns when the group is continued, or immediately if it is orphaned.
+/// Stops the whole process group, as Ctrl-Z does, because the parent shell waits for every process
+/// in the group. Returns when the group is continued, or immediately if the group is orphaned.
 fn stop_group() {
     let default = SigAction::new(SigHandler::SigDfl, SaFlags::empty(), SigSet::empty());
     // SAFETY: the default action and the action that was there before are both valid.

@@ -112,7 +112,8 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
     effects
 }
 
-/// Returns whether a step is being prepared. The user may not change the world until that is done.
+/// Returns whether a step is being prepared. The user may not change the world until the
+/// preparation is done.
 fn is_preparing(ui: &Ui) -> bool {
     ui.lesson.as_ref().is_some_and(|lesson| lesson.phase == Phase::Preparing) && !ui.passed()
 }
@@ -128,7 +129,7 @@ fn fit_shell(ui: &mut Ui, world: &World) -> Option<Effect> {
 
 fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     // A Chinese input method produces full-width digits and question marks. No command starts with
-    // one, so treat them as ASCII.
+    // such a character, so treat these characters as their ASCII forms.
     if let KeyCode::Char(c @ '！'..='～') = key.code
         && (ui.lent || ui.shell.begins(ui.now) || ui.place == Place::List)
     {
@@ -140,8 +141,9 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     let is_letter = matches!(key.code, KeyCode::Char('a'..='z')) && key.modifiers.is_empty();
     let begins = ui.lent && is_letter && !ui.shell.is_whole_screen();
     if begins && (ui.again.is_some() || menu::find(ui, key).is_none()) {
-        // The user is typing a word for the shell, so replay its first letter too. After a pause,
-        // they have read the confirmation prompt and are starting a new word.
+        // The user is typing a word for the shell, so send the word's first letter to the shell
+        // too. If the user paused, they have read the confirmation prompt and are starting a new
+        // word.
         (ui.lent, ui.page) = (false, None);
         let word = ui.again.take().filter(|(_, _, asked)| ui.now < asked + WORD);
         let first = word.map_or_else(String::new, |(verb, ..)| keys::key_of(Where::Menu, verb));
@@ -150,12 +152,13 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     }
     let left = ui.left.take().filter(|_| key.code == KeyCode::Char('y') && ui.shell.begins(ui.now));
     if left.is_some() {
-        // `y` right after leaving the past asks about the moment that was displayed.
+        // If the user presses `y` right after returning to the present, explain the moment that was
+        // displayed before.
         (ui.moment, ui.lent) = (left, true);
     }
     if !ui.lent {
-        // Any key returns to the present. Remember the displayed key moment, in case the user asks
-        // why.
+        // Any key returns to the present. Remember the displayed key moment, in case the user opens
+        // the "why" page next.
         ui.decision =
             ui.moment.take().and_then(|moment| ui.past.decided(&moment).map(|event| event.seq));
         ui.plays = None;
@@ -207,7 +210,8 @@ fn in_list(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     vec![]
 }
 
-/// Returns to the list, clears all state of the lab, and shows `why` unless it is empty.
+/// Returns to the list of labs and clears all state of the lab. Shows the message in `why` unless
+/// it is empty.
 fn closed(ui: &mut Ui, why: &str) {
     if ui.place == Place::List {
         return;
@@ -254,7 +258,7 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
             _ => (Paint::Good, "check-passed"),
         };
         if ui.hall.is_none() {
-            // Leave any zoom, because the guide shows the reason.
+            // Stop zooming, so that the guide, which shows the reason, is visible.
             ui.whole = Whole::None;
             let text = ui.tr(id);
             ui.tell(paint, text);
@@ -280,8 +284,8 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
     (ui.matter, ui.guide_scroll) = (news, 0);
 }
 
-/// Returns the id of the question that was just answered, or else of one whose answer was just
-/// confirmed.
+/// Returns the id of the question that was just answered. If there is none, returns the id of a
+/// question whose answer was just confirmed.
 fn answered(old: &View, new: &View, lang: Lang) -> Option<String> {
     let old = said(old, lang);
     let is_old = |(id, chosen, _): &(String, String, bool)| {
@@ -300,8 +304,8 @@ fn said(view: &View, lang: Lang) -> Vec<(String, String, bool)> {
     view.questions(lang).into_iter().filter_map(said).collect()
 }
 
-/// Returns how often the step has been checked. The phase is not enough, because a check can finish
-/// between two views.
+/// Returns how many times the step has been checked. Comparing phases is not enough, because a
+/// whole check can run between two views.
 fn attempts(view: &View) -> u32 {
     view.record.steps.get(&view.step().id).map_or(0, |record| record.attempts)
 }

@@ -53,8 +53,8 @@ pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
                 guide::view(&scene, layout.guide, buffer);
             }
             layout.panes.iter().for_each(|(pane, area)| (pane.pane().draw)(&scene, *area, buffer));
-            // After a rewind the timeline includes later events. During automatic slow motion it
-            // must not reveal them.
+            // If the user has rewound, the timeline also shows the events after the displayed
+            // moment. During automatic slow motion, the timeline must not reveal those events.
             let world = if scene.past { world } else { scene.world };
             picture::eras(&Scene { world, ..scene }, layout.eras, buffer);
             shell::view(&scene, layout.shell, buffer);

@@ -29,7 +29,7 @@ type Watcher = Box<dyn FnMut(Update) + Send>;
 pub enum Update {
     /// The state of the world when the watch started.
     Snapshot(Box<World>),
-    /// The next event; fold it with [`World::apply`].
+    /// The next event. Apply it to the state with [`World::apply`].
     Event(Arc<Event>),
     /// The keeper is gone; nothing follows.
     Gone,
@@ -79,8 +79,8 @@ impl Client {
         let _ = self.write(&ToKeeper::Language(lang));
     }
 
-    /// Sends a command on behalf of `by` (`screen`, `lab`, `check` or `run`) without blocking.
-    /// Calls `then` with the outcome on another thread.
+    /// Sends a command without blocking. The `by` argument names the requester: `screen`, `lab`,
+    /// `check` or `run`. The `then` callback receives the outcome on another thread.
     pub fn send(&self, by: &str, command: Command, then: impl FnOnce(Outcome) + Send + 'static) {
         let id = self.connection.next.fetch_add(1, Relaxed);
         match self.shared.waiting.lock().as_mut() {
@@ -106,14 +106,15 @@ impl Client {
         let _ = self.write(&ToKeeper::Event(Box::new(event)));
     }
 
-    /// Watches the world. `seen` receives one [`Update::Snapshot`] and then every event. It runs on
-    /// the reading thread, so it must not block. A second watch replaces the first.
+    /// Watches the world. The `seen` callback receives one [`Update::Snapshot`] and then every
+    /// event. The callback runs on the reading thread, so it must not block. A second watch
+    /// replaces the first.
     pub fn watch(&self, seen: impl FnMut(Update) + Send + 'static) -> io::Result<()> {
         self.watch_since(None, seen)
     }
 
     /// Like [`Self::watch`], but starts from the state after event `since` if the journal still has
-    /// it.
+    /// that event.
     pub fn watch_since(
         &self,
         since: Option<u64>,

@@ -52,8 +52,8 @@ pub enum Command {
     Freeze,
     /// `thaw`: undoes `freeze`.
     Thaw,
-    /// `step WHO [tick|message|timer]`: in a frozen world, advances one machine by one tick, one
-    /// message, or until its timer expires.
+    /// `step WHO [tick|message|timer]`: in a frozen world, advances one machine by one tick, by one
+    /// message, or until the machine's timer expires.
     Step(Name, Step),
     /// `client NODE WORD…`: sends a request such as `SET x 5` to a node. Returns the reply.
     Client(Name, Vec<String>),
@@ -62,7 +62,7 @@ pub enum Command {
     /// `log NODE`: returns a node's stored log as an object with `entries`.
     Log(Name),
     /// `server NAME`: creates the server's namespaces if necessary. Returns the PID of the process
-    /// that holds them.
+    /// that holds the namespaces.
     Server(Name),
     /// `ask WHO WORD…`: sends a role-specific request (`ask mount:/mnt union`). Returns the answer.
     Ask(Name, Vec<String>),
@@ -106,9 +106,9 @@ impl Links {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Which {
-    /// The one with this id, `n1#42`.
+    /// The message with this id, such as `n1#42`.
     Id(String),
-    /// The oldest on these links.
+    /// The oldest message on these links.
     Oldest(Links),
 }
 
@@ -124,8 +124,8 @@ pub enum Step {
 /// A parse error: one line, in the user's language, that says what was expected.
 type Malformed = String;
 
-/// Every verb with its arguments and an example, in the order of the help. The `lab` tool handles
-/// the last three itself, so they have no [`Command`].
+/// Every verb with its arguments and an example, in the order in which the help lists them. The
+/// `lab` tool handles the last three verbs itself, so they have no [`Command`].
 pub const VERBS: &[(&str, &str, &str)] = &[
     ("status", "", "status"),
     ("log", "NODE", "log n1"),
@@ -314,7 +314,8 @@ fn names(words: &[&str]) -> Vec<Name> {
     words.iter().map(|w| (*w).to_string()).collect()
 }
 
-/// Parses a number that satisfies `fits`. `error` is the id of the message for any other word.
+/// Parses a number that satisfies the predicate `fits`. `error` is the id of the message that is
+/// returned if the word is not such a number.
 fn read<T: FromStr>(word: &str, fits: impl Fn(&T) -> bool, error: &str) -> Result<T, Malformed> {
     word.parse().ok().filter(fits).ok_or_else(|| Message::new(error).with("word", word).to_string())
 }

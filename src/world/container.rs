@@ -59,8 +59,8 @@ impl Picture {
             && self.containers.iter().all(is_expected)
     }
 
-    /// Records which containers exist on disk. No event reports one that was created or removed by
-    /// hand.
+    /// Records which containers exist on disk. This is needed because no event reports a container
+    /// that was created or removed by hand.
     pub fn found(&mut self, names: &[Name]) {
         self.containers.retain(|name, container| names.contains(name) || container.pid > 0);
         for name in names {
@@ -121,8 +121,8 @@ impl Container {
 mod tests {
     use super::*;
 
-    /// A container can be created with `mkdir` and removed with `rm`, so the disk decides which
-    /// exist.
+    /// A container can be created with `mkdir` and removed with `rm`, so the contents of the disk
+    /// determine which containers exist.
     #[test]
     fn containers_made_by_hand_are_listed() {
         let mut picture = Picture::default();

@@ -19,11 +19,13 @@ use crate::union::{BranchInfo, reserved_names};
 use crate::volume::layout::Range;
 use crate::volume::xattr::{self, Pending};
 
-/// The most files of a brick, and the most entries of a union, that are reported.
+/// The largest number of files that are reported for a brick, and of entries that are reported for
+/// a union.
 const FILES: usize = 300;
 const NAMES: usize = 100;
-/// A union directory with at most this many entries is reported in full, as is the top directory.
-/// In a larger one, only entries in a writable branch or in several branches are reported.
+/// A union's top directory is reported in full, and so is any directory with at most this many
+/// entries. In a larger directory, an entry is reported only if it is in a writable branch or in
+/// several branches.
 const FEW: usize = 24;
 /// The maximum size in bytes of a file whose contents are reported.
 const LINE: u64 = 16;
@@ -251,8 +253,8 @@ fn file(at: &Path, path: String) -> Option<File> {
     Some(File { path, size, written, folder, known, link, blame, text })
 }
 
-/// Returns the entries of a union, breadth first. Below the second level, it descends only into
-/// directories that are merged or are in a writable branch.
+/// Returns the entries of a union, breadth first. Below the second level, the scan descends only
+/// into directories that are merged or are in a writable branch.
 fn names(branches: &[Branch]) -> Vec<UnionName> {
     let is_writable = |branch: &usize| branches[*branch].1.permission.starts_with("rw");
     let all: Vec<usize> = (0..branches.len()).collect();
@@ -281,7 +283,8 @@ fn names(branches: &[Branch]) -> Vec<UnionName> {
 /// contain a whiteout for it.
 type Holders = (Vec<(usize, bool)>, Vec<usize>);
 
-/// Merges one directory of the branches `here` according to the rules of AUFS.
+/// Merges one directory according to the rules of AUFS. The `here` argument lists the branches to
+/// merge.
 fn names_in(branches: &[Branch], dir: &str, here: &[usize]) -> Vec<UnionName> {
     let hides = |branch: &usize| {
         ["rw", "+wh"].iter().any(|word| branches[*branch].1.permission.contains(word))

@@ -9,7 +9,8 @@ use super::{Command, Name};
 use crate::container::ContainerEvent;
 use crate::volume::VolumeEvent::{Healed, SplitBrain};
 
-/// The identity of an event: `who#n`, where `n` counts that reporter's events from 1. Unique within a world.
+/// The identity of an event: `who#n`, where `n` counts that reporter's events from 1. The id is
+/// unique within a world.
 pub type EventId = String;
 
 /// One thing that happened, as its reporter saw it.
@@ -19,7 +20,7 @@ pub struct Event {
     #[serde(default)]
     pub seq: u64,
     pub id: EventId,
-    /// The machine or process that it happened to (`n1`, `keeper`, `server2/glusterd`).
+    /// The machine or process that the event happened to (`n1`, `keeper`, `server2/glusterd`).
     pub who: Name,
     /// Wall time in microseconds since the Unix epoch, by the reporter's clock.
     pub at: u64,
@@ -46,8 +47,8 @@ pub enum What {
     /// The world was closed, cleanly or not, and is now reopening. Nothing is running, and messages
     /// in flight are lost.
     Closed,
-    /// The processes that were running when the world closed have been restarted. `lost` maps those
-    /// that could not be restarted to the reason.
+    /// The processes that were running when the world closed have been restarted. The `lost` field
+    /// gives the reason for each process that could not be restarted.
     Returned { lost: std::collections::BTreeMap<Name, String> },
     /// A command was requested.
     Command {
@@ -110,7 +111,7 @@ impl What {
         }
     }
 
-    /// Returns true if the user did this directly.
+    /// Returns true if the event is a direct action of the user.
     pub fn is_act(&self) -> bool {
         matches!(self, Self::Typed { .. })
             || matches!(self, Self::Command { by, .. } if by == "screen")
@@ -186,15 +187,15 @@ pub struct Recipe {
 pub enum Link {
     /// A message entered the link.
     Sent(Message),
-    /// It reached the other end.
+    /// The message reached the other end.
     Delivered { id: EventId },
-    /// It was dropped.
+    /// The message was dropped.
     Dropped {
         id: EventId,
         /// `cut`, `loss`, `asked`, `receiver down`.
         why: String,
     },
-    /// It is held until it is delivered manually.
+    /// The message is held until it is delivered manually.
     Held { id: EventId },
     /// The rule of a link changed.
     Rule { from: Name, to: Name, rule: LinkRule },
@@ -235,8 +236,9 @@ impl LinkRule {
     }
 }
 
-/// Filters out the events that reopening a world caused, because the user did not cause them. Heals
-/// and split-brains are kept, because they are new even if they happen while the world reopens.
+/// Filters out the events that were caused by reopening a world, because the user did not cause
+/// them. Heal and split-brain events are kept, because they are new information even if they happen
+/// while the world reopens.
 pub fn lived<E: AsRef<Event>>(events: &[E]) -> impl Iterator<Item = &E> {
     let (mut is_away, mut is_back) = (false, false);
     events.iter().filter(move |event| {
@@ -258,7 +260,8 @@ pub fn lived<E: AsRef<Event>>(events: &[E]) -> impl Iterator<Item = &E> {
 }
 
 /// Inserts an item in time order and keeps at most `most` items. Processes report over separate
-/// connections, so an effect can arrive before its cause, but they all use the same clock.
+/// connections, so an effect can arrive before its cause. Sorting by time fixes this, because all
+/// processes use the same clock.
 pub(super) fn in_time<T>(queue: &mut VecDeque<T>, item: T, most: usize, at: impl Fn(&T) -> u64) {
     if queue.len() == most {
         queue.pop_front();

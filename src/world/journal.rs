@@ -23,7 +23,8 @@ pub const KEEP: usize = 4;
 #[derive(Serialize, Deserialize)]
 pub(super) struct Beginning {
     pub snapshot: Box<World>,
-    /// The format version. It follows `snapshot` because readers recognise a moment file by that key.
+    /// The format version. This field comes after `snapshot`, because readers recognise a moment
+    /// file by its leading `snapshot` key.
     #[serde(default)]
     format: u64,
 }
@@ -53,8 +54,8 @@ impl Journal {
         Ok(Self { dir: dir.into(), out: BufWriter::with_capacity(1 << 16, file), size })
     }
 
-    /// Appends one event. `world` must already include the event; it becomes the snapshot if the
-    /// segment is now full.
+    /// Appends one event. `world` must already include the event, because `world` becomes the next
+    /// segment's snapshot if the current segment is now full.
     pub fn append(&mut self, event: &Event, world: &World) -> io::Result<()> {
         self.write(&serde_json::to_vec(event)?)?;
         if self.size >= SEGMENT { self.rotate(world) } else { Ok(()) }

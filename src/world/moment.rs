@@ -24,8 +24,8 @@ const MINUTE: u64 = 60_000_000;
 /// The limit on a file's uncompressed size, in bytes. A one-hour lecture takes about 20 MB.
 const SIZE_LIMIT: u64 = 64 << 20;
 
-/// Writes the minute that ends at event `until` (default: now). With `whole`, writes everything up
-/// to that event.
+/// Writes the minute of history that ends at event `until` (default: now). If `whole` is true,
+/// writes everything up to that event.
 pub fn write(client: &Client, until: Option<u64>, whole: bool, file: impl Write) -> io::Result<()> {
     let mut start = since(client, until)?.0;
     let (end, from) = (start.seq, start.at.saturating_sub(MINUTE));

@@ -9,8 +9,8 @@ use crate::raft::{EntryView, Index, NodeName, RaftEvent, Role, TAIL, Term};
 /// The known state of the Raft cluster.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Picture {
-    /// The nodes by name. A node that has exited remains, with its persistent state and `alive`
-    /// false.
+    /// The nodes by name. A node that has exited stays in the map with its persistent state, and
+    /// its `alive` field is false.
     pub nodes: BTreeMap<NodeName, Node>,
     /// The last [`ERAS`] leaderships, oldest first.
     #[serde(default)]
@@ -25,11 +25,11 @@ pub const ERAS: usize = 100;
 pub struct Era {
     pub leader: NodeName,
     pub term: Term,
-    /// When it won, wall time in microseconds.
+    /// The wall time at which the leader won the election, in microseconds.
     pub from: u64,
-    /// When it stepped down or exited, if it did.
+    /// When the leader stepped down or exited, if it did.
     pub until: Option<u64>,
-    /// True if the period ended because its process exited.
+    /// True if the period ended because the leader's process exited.
     pub fell: bool,
 }
 
@@ -45,7 +45,7 @@ pub struct Node {
     pub votes: Vec<NodeName>,
     pub commit: Index,
     pub applied: Index,
-    /// The highest index that it ever knew to be committed. Unlike `commit`, this survives a
+    /// The highest index that the node ever knew to be committed. Unlike `commit`, this survives a
     /// restart.
     #[serde(default)]
     pub settled: Index,

@@ -77,9 +77,9 @@ impl Reporter {
         Self::new(name, None)
     }
 
-    /// Connects to the keeper at `socket` and introduces the role. Calls `asked` on a separate
-    /// thread for each question. When the connection ends, `asked` is dropped and later events are
-    /// discarded.
+    /// Connects to the keeper at `socket` and introduces the role. For each question from the
+    /// keeper, the `asked` callback is called on a separate thread. When the connection ends, the
+    /// callback is dropped and later events are discarded.
     pub fn connect(
         socket: &Path,
         introduction: Introduction,
@@ -169,15 +169,16 @@ impl Reporter {
 /// The file that holds a server's built-in name, which the `hostname` command does not change.
 pub(crate) const SERVER_NAME_FILE: &str = "/run/terrarium-server";
 
-/// Returns the built-in name of the server that this process runs on, or else the host name.
+/// Returns the built-in name of the server that this process runs on. If there is no such name,
+/// returns the host name.
 pub(crate) fn own_machine() -> Name {
     std::fs::read_to_string(SERVER_NAME_FILE).unwrap_or_else(|_| {
         nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned()
     })
 }
 
-/// Flags that keep a command in the foreground. A restarted process has no terminal, so they are
-/// removed.
+/// Flags that keep a command in the foreground. These flags are removed when a process is
+/// restarted, because it then has no terminal.
 const IN_FRONT: [&str; 3] = ["--no-daemon", "--foreground", "-F"];
 
 /// Returns this process's command line, with the arguments in `also` added if they are missing.

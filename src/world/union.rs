@@ -22,7 +22,7 @@ pub struct Mount {
     pub branches: Vec<BranchInfo>,
     /// Options that differ from the defaults.
     pub options: String,
-    /// Its file names, and which branches have each of them.
+    /// The union's file names, and which branches have each name.
     #[serde(default)]
     pub names: Vec<UnionName>,
     /// The time of its last event, in microseconds since the epoch.

@@ -60,11 +60,12 @@ pub enum Copy {
     Old,
     /// Split-brain: this copy and another mark each other as out of date.
     Split,
-    /// The file is absent, but other bricks of the set have it.
+    /// The file is absent, but other bricks in the replica set have it.
     Missing,
     /// A link-to file, which points to the brick that has the data.
     Link,
-    /// A file of this size that was written directly to the brick. The volume does not know it.
+    /// A file of this size that was written directly to the brick. The volume is unaware of the
+    /// file.
     Unknown(u64),
 }
 
@@ -215,7 +216,7 @@ fn copies(shape: &Shape, bricks: &[Listing<'_>], path: &str) -> Vec<Copy> {
     let files = find(path);
     let (own, above) =
         (blames(&files), Path::new(path).parent().and_then(Path::to_str).unwrap_or("/"));
-    // A brick that missed the removal of the name still has the file.
+    // A brick that was down when the file was deleted still has the file.
     let missed = blames(&find(above)).accused(Kind::Entry);
     let removed = (own.present() - missed).is_empty();
     let kinds = [Kind::Data, Kind::Metadata, Kind::Entry];
@@ -237,7 +238,8 @@ mod tests {
     use super::*;
     use crate::volume::xattr::Pending;
 
-    /// Returns a file that optionally marks the brick with the given number as out of date.
+    /// Returns a test file. If `blames` is given, the file marks the brick with that number as out
+    /// of date.
     fn file(path: &str, blames: Option<(usize, Kind)>) -> File {
         let blame = blames.map(|(slot, kind)| (format!("gv0-client-{slot}"), Pending::of(kind, 1)));
         File {

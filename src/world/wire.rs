@@ -66,8 +66,8 @@ pub enum ToKeeper {
     },
     /// Subscribes to the world: one [`FromKeeper::Snapshot`] follows, then every event.
     Watch {
-        /// Start from the state after this event if the journal still has it, otherwise from the
-        /// current state.
+        /// Start from the state after this event if the journal still has the event. Otherwise
+        /// start from the current state.
         since: Option<u64>,
     },
     /// Selects the language of the errors for this client's later commands. The default is English.
@@ -105,9 +105,9 @@ pub enum Ask {
     /// While frozen, advances the clock until the timer expires, on behalf of this command. The
     /// answer is null.
     Timer(Option<EventId>),
-    /// Routes messages for `to` (`*` for all peers) through this address, or directly if it is
-    /// `None`, without losing messages in flight. The answer is null, sent once the old route is
-    /// drained.
+    /// Routes the messages for the peer `to` (`*` for all peers) through the address `via`, or
+    /// directly if `via` is `None`. No message in flight is lost. The answer is null, and is sent
+    /// once the old route is drained.
     Route { to: Name, via: Option<SocketAddr> },
     /// Reports every message and step (`true`), or only state changes (`false`). The answer is
     /// null.
@@ -134,8 +134,8 @@ pub struct Envelope {
     pub body: Bytes,
 }
 
-/// The first frame on a connection between machines. It tells the switch where to connect. Direct
-/// connections start with it too, so a machine always knows its caller.
+/// The first frame on a connection between machines. It gives the switch the destination to connect
+/// to. Direct connections also start with this frame, so a machine always knows its caller.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Dial {
     pub from: Name,

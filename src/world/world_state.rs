@@ -20,8 +20,8 @@ const NOTICED: u64 = 1_000_000;
 /// The time that a closing world may take to end its processes one by one, in microseconds.
 const ENDING: u64 = 300_000;
 /// Returns the latency of a fault-free link at this speed, in microseconds of wall time. In slow
-/// motion it is long enough to see, and it differs between machines so that replies arrive one at a
-/// time.
+/// motion the latency is long enough for a message to be seen, and it differs between machines so
+/// that replies arrive one at a time.
 pub fn flight(speed: f64, from: &str, to: &str) -> u64 {
     let far = from.bytes().chain(to.bytes()).map(u64::from).sum::<u64>() % 5;
     if speed < 1.0 { ((6_000 + 2_000 * far) as f64 / speed.max(1e-6)) as u64 } else { 0 }
@@ -33,13 +33,13 @@ pub fn flight(speed: f64, from: &str, to: &str) -> u64 {
 #[serde(default)]
 pub struct World {
     pub name: String,
-    /// The seed of all its randomness.
+    /// The seed of all randomness in the world.
     pub seed: u64,
     /// The `seq` of the last applied event.
     pub seq: u64,
     /// Wall time of the last event, microseconds since the epoch.
     pub at: u64,
-    /// Wall time at which it was opened.
+    /// The wall time at which the world was opened.
     pub began: u64,
     /// The speed of the clocks; 1 is the timing of the Raft paper.
     pub speed: f64,
@@ -52,7 +52,8 @@ pub struct World {
     /// The processes that could not be restarted when the world last reopened, each with the
     /// reason.
     pub lost: BTreeMap<Name, String>,
-    /// The processes and containers at the time of closing. It is set until they are restored.
+    /// The processes and containers at the time the world was closed. This is `Some` until they are
+    /// restored.
     pub left: Option<Left>,
     /// The link rules and the messages in flight.
     pub links: Links,
@@ -75,14 +76,14 @@ pub struct World {
 pub struct Process {
     pub role: String,
     pub machine: Name,
-    /// Its PID inside the world, or its last PID if it has exited.
+    /// The process's PID inside the world, or its last PID if it has exited.
     pub pid: i32,
     pub state: State,
     pub starts: u32,
-    /// `seq` of its last start.
+    /// The `seq` of the event in which the process last started.
     #[serde(default)]
     pub since: u64,
-    /// How to restart it, if it reported that.
+    /// How to restart the process, if the process has reported that.
     #[serde(default)]
     pub recipe: Option<Recipe>,
 }
@@ -286,7 +287,7 @@ impl World {
                 return;
             }
             What::Link(link) => self.links.apply(*at, link),
-            // The dropped events may have included the delivery of its messages.
+            // The dropped events may have included deliveries of this reporter's messages.
             What::Lost { .. } => self.links.lose(who),
             What::Raft(happening) => self.raft.apply(who, *at, happening),
             What::Union(happening) => self.union.apply(who, *at, happening),
@@ -392,8 +393,9 @@ impl World {
         }
     }
 
-    /// Returns the time at which to order an event. A peer can notice that a process has exited
-    /// slightly before the keeper does, but the exit must still come first.
+    /// Returns the timestamp that determines an event's position in time order. A peer can notice
+    /// that a process has exited slightly before the keeper does, but the exit must still come
+    /// first.
     fn noticed(&self, event: &Event) -> u64 {
         let now = self
             .recent
@@ -439,8 +441,9 @@ impl World {
         self.container.closed();
     }
 
-    /// Returns the state to restore. A process that exited just before closing is assumed to have
-    /// ended with the world, unless the user typed `kill`. Containers report their own stop.
+    /// Returns the state to restore. A process that exited just before the world closed is assumed
+    /// to have ended with the world, unless the user typed `kill`. Containers report their own
+    /// stop.
     fn as_left(&self) -> Left {
         let mut processes = self.processes.clone();
         let last = self.recent.back().map_or(0, |event| event.at);
@@ -496,7 +499,8 @@ impl World {
         }
         if matches!(happening, Ended { .. }) {
             self.raft.ended(who, self.at);
-            // At full speed a node reports its own messages, and it exited before it could.
+            // At full speed a node reports the delivery of its own messages. This node has exited,
+            // so those reports will never come.
             if self.is_fast() {
                 self.links.lose(who);
             }
@@ -604,7 +608,8 @@ mod tests {
         );
     }
 
-    /// A long-running tally keeps its size, loses no count, and still shows its busiest period.
+    /// A long-running histogram stays bounded in size, loses no count, and still shows its busiest
+    /// period.
     #[test]
     fn a_tally_grows_coarser() {
         let mut tally = Tally::default();

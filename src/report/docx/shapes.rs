@@ -11,7 +11,8 @@ fn emu(points: f64) -> i64 {
     (points * 12_700.0).round() as i64
 }
 
-/// Returns the contents of a run that shows the drawing. `number` is unique within the document.
+/// Returns the contents of a Word run that shows the drawing. `number` must be unique within the
+/// document.
 pub(super) fn group(drawing: &Drawing, number: usize, about: &str) -> String {
     let (width, height) = (emu(WIDTH), emu(drawing.height));
     // LibreOffice scales a group to the bounds of its shapes, so an empty frame sets the bounds.

@@ -36,7 +36,8 @@ pub(super) fn read(evidence: &Evidence, texts: &Texts) -> (Vec<Lane>, Vec<Row>) 
     let mut links_known_until = 0;
     let is_rule = |event: &Event| matches!(event.what, What::Link(Link::Rule { .. }));
     for (index, event) in events.iter().enumerate() {
-        // One command changes many links. Its row appears at the first change and shows them all.
+        // One command changes many links. The command's row appears at the first change and shows
+        // all the changes.
         if is_rule(event) && event.at >= links_known_until {
             let is_same_command = |next: &&&Arc<Event>| next.cause == event.cause;
             let burst = events[index..].iter().take_while(|next| next.at - event.at < BURST);
@@ -71,7 +72,8 @@ struct Reader<'a> {
     texts: &'a Texts,
     /// The rows with their sentences, which still lack the names of the actors.
     rows: Vec<(Row, Message)>,
-    /// The rows that equal events of other nodes can still join, by their sentence.
+    /// The indexes of the rows that are still open, by sentence. The same event on another node is
+    /// merged into an open row.
     open: HashMap<String, usize>,
     /// The messages that were sent, if the evidence has them, by id.
     sent: HashMap<String, event::Message>,
@@ -110,7 +112,8 @@ impl Row {
 }
 
 impl Reader<'_> {
-    /// Adds a row about `who`, or adds `who` to an open row with the same sentence.
+    /// Adds a row about the node `who`. If an open row has the same sentence, adds the node to that
+    /// row instead.
     fn add(&mut self, who: &str, message: Message, mut new: Row) {
         new.actors.push(who.into());
         let index = *self.open.entry(format!("{message:?}")).or_insert(self.rows.len());
@@ -177,7 +180,8 @@ impl Reader<'_> {
 
     fn raft(&mut self, who: &str, node: &Node, sender: Option<&str>, event: &RaftEvent) {
         match event {
-            // A node that was never seen to stop was only restarted by reopening the world.
+            // If the node was never seen to stop, it was only restarted because the world was
+            // reopened.
             RaftEvent::Booted { .. } if node.alive => {}
             RaftEvent::Booted { term, .. } => {
                 self.fault(who, "started", Some(Role::Follower), *term)
@@ -259,7 +263,8 @@ impl Reader<'_> {
                 )
             }
             (Role::Candidate, Role::Follower) => {
-                // Losing to a leader of the same term is worth a row. A higher term is routine.
+                // Losing an election to a leader of the same term deserves a row. Stepping down for
+                // a higher term is routine.
                 let weight = if term == node.term { Weight::Normal } else { Weight::Background };
                 let row = row(weight, Tone::Neutral).badge(badge("follower"));
                 (about("sequence-gives-up"), row.caused_by(sender, who))

@@ -69,8 +69,8 @@ pub(crate) fn names<'a>(events: impl Iterator<Item = &'a Event>, width: usize) -
     events.map(|e| columns(short(&e.who))).max().unwrap_or(0).clamp(6, (width / 4).clamp(6, 32))
 }
 
-/// Shortens a reporter's name by dropping parts that its events repeat. The keeper and the shell
-/// have no name.
+/// Shortens a reporter's name by dropping the parts that the event's description repeats. Returns
+/// an empty string for the keeper and the shell.
 fn short(who: &str) -> &str {
     let who = who.trim_end_matches("/glusterd");
     if matches!(who, "keeper" | "shell") {
@@ -80,7 +80,8 @@ fn short(who: &str) -> &str {
     }
 }
 
-/// Formats an event as time, reporter (in `names` columns) and description.
+/// Formats an event as its time, reporter and description. The `names` argument is the width of the
+/// reporter's column.
 pub(crate) fn line(scene: &Scene<'_>, event: &Event, names: usize, width: usize) -> Line<'static> {
     let (paint, text) = describe(&scene.ui.texts, event);
     let ms = event.began().saturating_sub(scene.world.began) / 1000;

@@ -78,9 +78,9 @@ fn scroll(scene: &Scene<'_>) -> usize {
     if scene.ui.page == Some(Over::Guide) { scene.ui.scroll } else { scene.ui.guide_scroll }
 }
 
-/// Returns the area for the text, its lines, and the range of lines to pin below it because they
-/// are out of view. The open question is always pinned, and new feedback is pinned until the user
-/// scrolls.
+/// Returns the area for the text, the lines of the text, and the range of lines that are pinned
+/// below the text because they would be out of view. The open question is always pinned, and new
+/// feedback is pinned until the user scrolls.
 fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usize>) {
     let inside = margin(area);
     let (lines, [matters, asks]) = whole(scene, inside.width.into());
@@ -89,7 +89,8 @@ fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usiz
     let now = match () {
         () if matters.is_empty() || scroll > 0 || scene.ui.page == Some(Over::Guide) => asks,
         () if asks.is_empty() => matters,
-        // Above the question, pin as many whole paragraphs as fit, or else the end of one.
+        // Above the question, pin as many whole paragraphs as fit. If none fits, pin the end of one
+        // paragraph.
         () => {
             let space = asks.end.saturating_sub(most).clamp(matters.start, asks.start);
             (space..asks.start).find(|row| *row > 0 && lines[row - 1].width() == 0).unwrap_or(space)
@@ -140,7 +141,7 @@ pub fn brief(
     if matter == Some(Matter::Returned) {
         page.markdown(&lesson.returned(lang).unwrap_or_default());
     }
-    // Use the first paragraph if it fits in two rows, or else its first sentence.
+    // Use the first paragraph if it fits in two rows. Otherwise use only its first sentence.
     let about = |text: &str| {
         let lines = behind(title.clone(), text, &scene.ui.theme, page.width);
         lines.into_iter().take_while(|line| line.width() > 0).collect::<Vec<_>>()
@@ -326,7 +327,7 @@ impl Page<'_> {
         self.markdown(&lesson.mistake(lang).unwrap_or_default());
     }
 
-    /// Adds the step's commands, with the description of the next one above it.
+    /// Adds the step's commands. The next command to run has its description above it.
     fn commands(&mut self, commands: &[CommandLine], next: Option<&CommandLine>) {
         let at = commands.iter().position(|one| next == Some(one));
         let here = at.or_else(|| commands.iter().position(|one| !one.done && one.waits));
@@ -373,8 +374,8 @@ impl Page<'_> {
         digit: char,
         (choice, text): &(String, String),
     ) -> [Span<'static>; 2] {
-        // In presentation mode all choices are bright until one is chosen. The digits look like
-        // keys only while they work.
+        // In presentation mode, all choices are bright until one is chosen. The digits are styled
+        // as keys only while pressing them would answer the question.
         let chosen = question
             .chosen
             .as_ref()
@@ -467,7 +468,7 @@ impl Page<'_> {
         }
     }
 
-    /// Adds Markdown text with a hanging indent, after a mark of two columns.
+    /// Adds Markdown text with a hanging indent, after a marker that is two columns wide.
     fn hanging(&mut self, mark: Span<'static>, text: &str) {
         let lines = markdown(text, &self.scene.ui.theme, self.width.saturating_sub(2));
         for (i, mut line) in lines.into_iter().enumerate() {

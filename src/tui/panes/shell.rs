@@ -47,8 +47,9 @@ pub fn view(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// Draws the untyped rest of the suggestion after the cursor. It disappears once the input differs
-/// from it. A suggestion that does not fit ends in dots, but Tab still inserts all of it.
+/// Draws the untyped rest of the suggestion after the cursor. The suggestion disappears once the
+/// input no longer matches it. A suggestion that does not fit ends in dots, but Tab still inserts
+/// all of it.
 fn offer(scene: &Scene<'_>, (mut x, mut y): (u16, u16), area: Rect, buffer: &mut Buffer) {
     let out = || scene.ui.shell.is_another().then(|| (String::new(), Offer::Wait("offer-exit")));
     let Some((typed, offer)) = scene.ui.shell.prompt().zip(scene.ui.offer()).or_else(out) else {

@@ -19,14 +19,14 @@ use crate::world::client::Client;
 use super::{Due, EventLoop, Gone, Mail, UnboundedSender, watch};
 
 const PLAYGROUND_SETUP: &str = include_str!("../../../assets/playground.sh");
-/// How long that script may run.
+/// How long the playground's setup script may run.
 const SETUP_LIMIT: Duration = Duration::from_secs(120);
 
 /// An open lab, or the playground.
 pub(super) struct Lab {
     /// The connection to its world.
     pub client: Client,
-    /// Its session. The playground has none.
+    /// The lab's session. The playground has none.
     pub session: Option<Session>,
     /// An error that did not prevent the world from opening.
     pub warning: Option<String>,
@@ -53,8 +53,8 @@ impl Lab {
 }
 
 impl EventLoop {
-    /// Opens a lab on another thread. If `reset` is set, first drops the lab inside it (if any),
-    /// then resets the progress and deletes the world.
+    /// Opens a lab on another thread. If `reset` is `Some`, first drops the open lab that `reset`
+    /// holds (if any), then resets the progress and deletes the world.
     pub(super) fn open(&mut self, lab: &str, reset: Option<Option<Lab>>) {
         self.opening += 1;
         let (host, mail, opening) = (Arc::clone(&self.host), self.mail.clone(), self.opening);
@@ -138,7 +138,7 @@ impl EventLoop {
     }
 
     /// Releases everything that belongs to the lab. The session is dropped on another thread,
-    /// because it may wait for a running check.
+    /// because dropping it may block until a running check ends.
     pub(super) fn close(&mut self) {
         self.opening += 1;
         self.pty = None;
@@ -193,7 +193,8 @@ fn begin(
     Ok(opened)
 }
 
-/// Reads the progress of a lab. Fails if progress could not be saved, so that no work is lost.
+/// Reads the progress of a lab. Fails if it would be impossible to save progress later, so that the
+/// user loses no work.
 fn load_progress(lab: &str) -> Result<Progress, String> {
     Progress::load(&progress::folder(), lab).map_err(|error| error.to_string())
 }

@@ -20,7 +20,8 @@ pub(crate) struct FullWidth {
 }
 
 impl FullWidth {
-    /// Returns the first such character outside quotes, or else the first one inside quotes.
+    /// Returns the first full-width character outside quotes. If there is none, returns the first
+    /// one inside quotes.
     pub fn find(command: &str) -> Option<Self> {
         let (mut quote, mut candidates) = (None, Vec::new());
         for (at, c) in command.char_indices() {

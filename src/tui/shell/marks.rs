@@ -81,8 +81,8 @@ impl Marks {
         }
         let (status, folder) = rest.split_once(';').unwrap_or((rest, ""));
         let before = std::mem::replace(&mut self.folder, folder.into());
-        // A command that enters or leaves a container belongs to the directory in which it was
-        // typed.
+        // For a command that enters or leaves a container, report the directory in which the
+        // command was typed.
         let folder =
             if folder.starts_with('/') == before.starts_with('/') { folder.into() } else { before };
         let (line, began, output) = self.runs.take()?;

@@ -2,7 +2,8 @@
 //! the next step. All other keys go to the shell, so the presenter can leave the script and return
 //! to it at any time.
 //!
-//! Showing a solution uses the same animated typing, without waiting for a key.
+//! When a student asks for a step's solution, its commands are typed with the same animation, but
+//! without waiting for a key.
 
 use crossterm::event::{KeyCode, KeyEvent};
 
@@ -18,7 +19,8 @@ use crate::world::World;
 
 use super::{attempts, said, time};
 
-/// The time to read a command's description before it is typed, in microseconds.
+/// How long the user has to read a command's description before the command is typed, in
+/// microseconds.
 const READING_TIME: u64 = 1_500_000;
 
 /// Handles the presenter's keys, and swallows keys that would interrupt a solution. Returns `None`
@@ -64,8 +66,8 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Option<Vec<Effect>> {
     })
 }
 
-/// Blanks the screen on `.`, which presentation remotes send, and restores it on any key. Returns
-/// true if the key was consumed.
+/// Blanks the screen when `.` is pressed (presentation remotes send this key), and restores the
+/// screen on any key. Returns true if the key was consumed.
 pub fn toggle_blank(ui: &mut Ui, key: KeyEvent) -> bool {
     let free = ui.moment.is_some() || !ui.lent && ui.typing.is_none() && ui.shell.begins(ui.now);
     ui.hall.as_mut().is_some_and(|hall| {
@@ -81,7 +83,8 @@ pub fn entered(ui: &mut Ui) {
     ui.hall.iter_mut().for_each(|hall| (hall.ended, hall.missed) = (now, false));
 }
 
-/// Types the next letter if it is due. While a solution is shown, also starts its next command.
+/// Types the next letter if it is due. While a solution is being shown, also starts typing the
+/// solution's next command.
 pub fn letter(ui: &mut Ui) -> Option<Effect> {
     let shows = ui.is_shown();
     if !shows && ui.hall.is_none() {
@@ -115,7 +118,8 @@ pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> 
     let Some(old) = old.filter(|old| begun(old) == begun(&new)) else {
         *hall = Hall { again, pressed: hall.pressed, ..Hall::default() };
         let mut title = format!("{}/{}  {}", new.at + 1, new.lab.steps.len(), new.title(lang));
-        // Otherwise the audience would think that Raft had lost committed entries.
+        // Announce that the cluster was replaced. Otherwise the audience would think that Raft had
+        // lost committed entries.
         if new.at > 0 && ui.past.is_renewed() {
             title += &format!("  ·  {}", ui.texts.get("hall-anew"));
         }
@@ -152,7 +156,7 @@ fn advance(ui: &mut Ui, world: &World, key: KeyCode) -> Vec<Effect> {
     match next {
         Next::Wait(_) => {}
         Next::Ask(at) => hall.asks = at,
-        // One press too many must not quit in front of the audience.
+        // An extra key press at the end must not quit the program in front of the audience.
         Next::End => hall.over = true,
         Next::Lab(lab) => return vec![Effect::Open(lab)],
         Next::Stop => return vec![Effect::Type(b"\x03".into())],
@@ -163,8 +167,8 @@ fn advance(ui: &mut Ui, world: &World, key: KeyCode) -> Vec<Effect> {
             return clear.into_iter().collect();
         }
         Next::Wish(wish @ (Wish::Skip | Wish::Undo)) => {
-            // Discarding the presenter's work takes two presses of PgDn. Space and Enter never do
-            // it, because they are also typed in the shell.
+            // Discarding the presenter's work takes two presses of PgDn. Space and Enter never
+            // discard work, because those keys are also typed in the shell.
             let what = ui.texts.get(if wish == Wish::Undo { "again-undo" } else { "hall-skip" });
             let again = ui.texts.with("again", &[("key", "PgDn".into()), ("what", what.into())]);
             if key != KeyCode::PageDown || notice.is_none_or(|notice| notice.text != again) {

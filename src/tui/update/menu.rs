@@ -1,8 +1,9 @@
-//! Handles the key after Esc. It performs one action, and then typing goes to the shell again.
+//! Handles the key that is pressed after Esc. That key performs one action, and then typing goes to
+//! the shell again.
 //!
-//! A digit selects a node and keeps the prefix active. An action that costs points, writes a file
-//! or discards work must be confirmed with Enter, so that a word meant for the shell cannot trigger
-//! it.
+//! A digit selects a node and keeps the Esc prefix active. An action that costs points, writes a
+//! file or discards work must be confirmed with Enter, so that a word meant for the shell cannot
+//! trigger the action.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use fluent_bundle::FluentValue;
@@ -23,7 +24,8 @@ use super::{is_preparing, time};
 const NEED_CONFIRMATION: [Verb; 5] =
     [Verb::Hint, Verb::Share, Verb::Undo, Verb::Reset, Verb::Solve];
 
-/// The verbs that do not change the world, and so are available in the past.
+/// The verbs that do not change the world, and so are available while an earlier moment is
+/// displayed.
 pub const VIEW_ONLY: [Verb; 9] = [
     Verb::Why,
     Verb::Share,
@@ -36,8 +38,9 @@ pub const VIEW_ONLY: [Verb; 9] = [
     Verb::Redraw,
 ];
 
-/// Handles a key after Esc. Alt is ignored, because a terminal reports Esc quickly followed by a
-/// key as Alt plus that key; tmux waits half a second for this.
+/// Handles a key after Esc. The Alt modifier is ignored, because a terminal reports Esc quickly
+/// followed by a key as Alt plus that key. Under tmux, this applies to any key within half a second
+/// of Esc.
 pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
     let key = KeyEvent { modifiers: key.modifiers - KeyModifiers::ALT, ..key };
     let escaped = std::mem::replace(&mut ui.escaped, key.code == KeyCode::Esc);
@@ -89,7 +92,7 @@ fn act_in_past(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     effects
 }
 
-/// Performs a verb in the present. `sure` means that the user has confirmed it.
+/// Performs a verb in the present. The `sure` argument is true if the user has confirmed the verb.
 fn act_in_present(ui: &mut Ui, world: &World, verb: Verb, sure: bool) -> Vec<Effect> {
     ui.moment = None;
     match verb {
@@ -144,7 +147,8 @@ pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
             None => ui.turned += 1,
         },
         Verb::Share => {
-            // Share a whole lecture, because it was public. Otherwise share only the last minute.
+            // In presentation mode, share the whole lecture, because it was public. Otherwise share
+            // only the last minute.
             let how_much = ui.hall.as_ref().map(|_| "--whole".to_owned());
             let words = [
                 "moment".into(),
@@ -202,7 +206,7 @@ pub fn open(ui: &mut Ui, page: Page) {
     (ui.page, ui.scroll) = (Some(page), 0);
 }
 
-/// Performs the verbs that are available both in the list and in a lab.
+/// Performs the verbs that are available both in the list of labs and in a lab.
 pub fn anywhere(ui: &mut Ui, verb: Verb) -> Vec<Effect> {
     match verb {
         Verb::Help => help(ui),

@@ -9,12 +9,12 @@ use crate::tui::screen_state::Ui;
 use crate::tui::theme::Paint;
 use crate::world::{Event, What, World};
 
-/// How much time before a key moment is replayed, in microseconds, and the speed of the replay as a
-/// power of two.
+/// How long before a key moment its replay starts, in microseconds. `SLOWER` is the speed of the
+/// replay as a power of two.
 const BEFORE: u64 = 1_200_000;
 const SLOWER: i32 = -2;
-/// How much time after a key moment is shown in slow motion, in microseconds. This is doubled for
-/// an audience, which cannot rewind.
+/// How long slow motion continues after a key moment, in microseconds. The time is doubled in
+/// presentation mode, because the audience cannot rewind.
 const LINGERS: u64 = 500_000;
 
 /// Starts playback from the displayed moment, or pauses it if it was playing.
@@ -59,7 +59,8 @@ pub fn go(ui: &mut Ui, world: &World, key: KeyCode) {
     ui.lent = ui.hall.is_none() || ui.moment.is_some();
 }
 
-/// Replays the last key moment slowly, starting shortly before it but not before the nodes started.
+/// Replays the last key moment in slow motion. The replay begins shortly before that moment, but
+/// never before the nodes started.
 pub fn decisive(ui: &mut Ui) {
     ui.lent = ui.moment.is_some();
     let here = ui.moment.as_ref().map(|moment| ui.decision.unwrap_or(moment.seq) + 1);

@@ -1,5 +1,6 @@
-//! Handles keys without the prefix. Most go to the shell. Tab, digits and `?` are intercepted only
-//! at an empty prompt, and a full-screen program gets every key except Ctrl-].
+//! Handles the keys that are pressed without the Esc prefix. Most of them go to the shell. Tab,
+//! digits and `?` are intercepted only at an empty prompt, and a full-screen program gets every key
+//! except Ctrl-].
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
@@ -63,7 +64,7 @@ fn is_ours(ui: &Ui, verb: Verb, key: KeyEvent) -> bool {
     match verb {
         Verb::Lend => key.code != KeyCode::Esc || !ui.shell.is_whole_screen(),
         _ if ui.shell.is_whole_screen() => false,
-        // No command starts with a digit, so a digit that answers nothing is dropped.
+        // No command starts with a digit, so a digit is dropped if it does not answer a question.
         Verb::Take | Verb::Answer | Verb::Help => ui.shell.begins(ui.now),
         _ => true,
     }
@@ -88,9 +89,9 @@ pub fn typed(ui: &mut Ui, key: KeyEvent) -> Vec<Effect> {
     if bytes.is_empty() { vec![] } else { vec![Effect::Type(bytes)] }
 }
 
-/// Makes the shell visible, and the diagram too when a command `runs`. Typing dismisses the
-/// feedback on the last answer and the notice about returning; running a command dismisses the
-/// notice about the previous one.
+/// Makes the shell visible. If `runs` is true, a command is starting, so this also uncovers the
+/// diagram and dismisses the notice about the previous command. Any typing dismisses the feedback
+/// on the last answer and the notice about what happened while the lab was closed.
 fn reveal_shell(ui: &mut Ui, runs: bool) {
     ui.notice.take_if(|_| runs);
     ui.matter.take_if(|matter| matches!(matter, Matter::Answer(_) | Matter::Returned));
@@ -123,8 +124,8 @@ fn page_of(rows: u16) -> isize {
     isize::try_from(rows / 2).unwrap_or(0).max(1)
 }
 
-/// Scrolls the open page, or else the guide. If the full guide is not on the screen, opens it as a
-/// page.
+/// Scrolls the open page, or the guide if no page is open. If the full guide is not on the screen,
+/// opens the guide as a page.
 fn scroll(ui: &mut Ui, world: &World, down: bool) {
     let layout = ui.layout(world);
     if ui.page.is_none() && (ui.is_narrow() || layout.guide.is_empty()) {

@@ -58,7 +58,7 @@ fn nothing(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
     y
 }
 
-/// Draws the entries around the selected one, and its description.
+/// Draws the entries around the selected one, and the description of the selected entry.
 fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     let ui = scene.ui;
     let width = usize::from(area.width).saturating_sub(2);

@@ -15,11 +15,11 @@ use crate::tui::wrap::{HOLDS, joins, wrap};
 /// The status of a command in a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Turn {
-    /// The user has run it.
+    /// The user has run the command.
     Done,
-    /// It is next, and Tab inserts it.
+    /// The command is the next one to run, and Tab inserts it.
     Next,
-    /// It comes later, or is not part of a sequence.
+    /// The command comes later, or is not part of a sequence.
     Later,
 }
 
@@ -46,8 +46,8 @@ pub fn behind(word: Span<'static>, text: &str, theme: &Theme, width: usize) -> V
             let code: String = line.spans.iter().map(|s| s.content.as_ref()).collect();
             lines.extend(command(code.trim(), Turn::Later, theme, width));
         } else {
-            // A command at the end of a paragraph gets its own box if it does not fit, or if a full
-            // stop would be copied with it.
+            // A command at the end of a paragraph gets its own box if it does not fit, or if the
+            // sentence's full stop would otherwise be copied with the command.
             let ends = |last: &mut Span<'_>| {
                 last.style.add_modifier.contains(CODE) && last.content.contains(' ')
             };
@@ -96,8 +96,8 @@ pub fn command(line: &str, turn: Turn, theme: &Theme, width: usize) -> Vec<Line<
     rows.into_iter().enumerate().map(row).collect()
 }
 
-/// Breaks a command into rows. The first row and rows after a space have `first` columns; other
-/// rows have `width`.
+/// Breaks a command into rows. The first row, and any row that follows a break at a space, is
+/// `first` columns wide. The other rows are `width` columns wide.
 fn broken(line: &str, first: usize, width: usize) -> Vec<String> {
     let (mut rows, mut rest, mut space) = (Vec::new(), line.to_owned(), first);
     while columns(&rest) > space {
@@ -141,14 +141,14 @@ fn commands_apart(text: &str) -> String {
         .collect()
 }
 
-/// Returns whether a line contains only code, which makes it a command.
+/// Returns whether a line contains only code. Such a line is treated as a command.
 fn is_code(line: &Line<'_>) -> bool {
     let mut words = line.spans.iter().filter(|s| !s.content.trim().is_empty()).peekable();
     words.peek().is_some() && words.all(|s| line.style.patch(s.style).add_modifier.contains(CODE))
 }
 
-/// Returns an owned copy of a line in which code that fits on one row cannot be broken. Also drops
-/// the space that a source line break leaves between Chinese characters.
+/// Returns an owned copy of a line. In the copy, a code span cannot be broken if it fits on one
+/// row. Also drops the space that a line break in the source leaves between Chinese characters.
 fn own(line: Line<'_>, width: usize) -> Line<'static> {
     let text = |i: usize| line.spans.get(i).map_or("", |span| &span.content).chars();
     let is_kept =
@@ -232,7 +232,7 @@ mod tests {
         );
     }
 
-    /// At every width, a shell joins the rows into the original command.
+    /// At every width, a shell joins the wrapped rows back into the original command.
     #[test]
     fn a_wrapped_command_runs_when_copied() {
         let line = "mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /x 'a b'";
