@@ -22,17 +22,17 @@ worlds-stored-locally = the file system of { $state } cannot hold worlds, so the
 open-elsewhere = this lab is open in another terminal. Continue there, or stop it with `terrarium worlds stop { $world }`.
 inside-already = you are already inside a world; type `exit` to leave it
 run-private = the current folder is not shared, because { $why }. Starting in the world's own { $private }; to share a folder, use --write DIR.
-run-private-override = the current folder is not shared, because { $why }. Starting in the world's own { $private }; to share it anyway, use `--write .` (see --help for the risk).
+run-private-override = the current folder is not shared, because { $why }. Starting in the world's own { $private }; to share the current folder anyway, use `--write .` (see --help for the risk).
 run-exposed = warning: other users can enter { $folder }, so a program that the world leaves there could give them root access.
-run-sees = Any program in the world can read { $folder }, including keys and passwords stored there.
-run-forgets = Changes to /etc and /var will be lost when this world ends, because the file system of { $folder } cannot store them. To keep them, set XDG_STATE_HOME to a folder on another file system, such as ext4.
+run-sees = Any program in the world can read { $folder }, including private keys and passwords stored there.
+run-forgets = Changes to /etc and /var will be lost when this world ends, because the file system of { $folder } cannot store them. To keep such changes, set XDG_STATE_HOME to a folder on another file system, such as ext4.
 run-no-leader = no leader was elected within 30 s; the machine may be overloaded, so try again
 run-ended = The world and all its processes have ended. You are back on the host.
 run-given-away = Some files here now belong to a user that exists only in the world, so you cannot delete them. To take them back, run: terrarium run -- chown -hR root .
-run-hello = You are root in a private world. The only host folder that it can write to is { $folder }
+run-hello = You are root in a private world. The only host folder that the world can write to is { $folder }
 run-hello-private = You are root in a private world. It cannot write to any host folder.
-run-hello-passing = `lab help` lists the commands that control the world. `exit` ends it and discards its own files.
-run-hello-kept = `lab help` lists the commands that control the world. `exit` ends it and saves it as { $name }.
+run-hello-passing = `lab help` lists the commands that control the world. `exit` ends the world and discards its own files.
+run-hello-kept = `lab help` lists the commands that control the world. `exit` ends the world and saves it as { $name }.
 enter-hello-apart = You are root in the world { $name }. It cannot write to any host folder.
 enter-hello = You are root in the world { $name }. The only host folder that it can write to is { $folder }
 enter-ended = The world { $name } has ended.
@@ -55,7 +55,7 @@ moment-holds =
     The file contains the events and the commands that you typed.
     Anyone can open it with: terrarium demo --from { $file }
 moment-exists = { $file } already exists; choose another name
-moment-inside = a file saved here would stay inside the lab; press Esc m to save it on the host
+moment-inside = a file saved here would stay inside the lab; press Esc m to save the file on the host
 moment-damaged = Part of this file cannot be read. It is damaged or was written by another version of Terrarium.
 
 # Help

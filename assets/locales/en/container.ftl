@@ -36,14 +36,14 @@ container-runs-as-root = this world has no user or group with the ids { $value }
 container-prlimit-name = lxc.prlimit.{ $value } is not a resource limit; use a name such as nofile or nproc
 container-prlimit-refused = cannot set lxc.prlimit.{ $value }: { $why }. The soft limit must not exceed the hard limit, which can be at most { $most }
 container-limit-ignored = the limit { $value } is ignored: { $why }
-container-no-cgroups = only a world that root opened has cgroups; use lxc.prlimit.* (such as lxc.prlimit.as) in the config instead
+container-no-cgroups = cgroups are available only in a world that root opened on the host; use lxc.prlimit.* (such as lxc.prlimit.as) in the config instead
 container-cgroup-file = the container's cgroups have no file { $value }; they have the controllers memory, pids and cpu
 container-hook-failed = the hook `{ $value }` failed ({ $status })
 container-init-vanished = the container's first process was killed during the start; try again
 container-monitor-vanished = the container's monitor process was killed during the start; try again
 container-no-command = no command was given; put one after `--`, or set lxc.execute.cmd
 container-did-not-stop = the container has not stopped; `lxc-stop -k -n { $value }` kills it
-container-killed = init did not exit on signal { $value }, so the container is killed (`-k` does that at once)
+container-killed = init did not exit on signal { $value }, so the container is killed (`-k` kills it without waiting)
 container-use-lxc-info = use `lxc-info` to query a container
 
 # The commands.
@@ -54,10 +54,10 @@ container-not-running = { $value } is not running; start it with `lxc-start -n {
 container-is-running = the container is running; stop it first with `lxc-stop -n { $value }`
 container-is-frozen = the container is frozen; resume it with `lxc-unfreeze -n { $value }`
 container-still-mounted = { $value } is still mounted; unmount it first with `umount { $value }`
-container-has-clones = these snapshot clones use its files: { $value }. Destroy them first
+container-has-clones = these snapshot clones use this container's files: { $value }. Destroy them first
 container-has-snapshots = the container has snapshots; `lxc-destroy -s -n { $value }` removes them too
 container-no-snapshot = there is no snapshot `{ $value }`; `lxc-snapshot -n { $name } -L` lists them
-container-mixed-backends = the original uses { $value }, so its clone must too; use `-B { $value }`
+container-mixed-backends = the original container uses { $value }, so its clone must too; use `-B { $value }`
 container-no-terminal = that terminal is in use or does not exist; choose one from 0 to { $value } with `-t`
 container-escape-key = `{ $value }` is not a letter; use, for example, `-e b` for Ctrl+b
 container-set-var = `{ $value }` is not of the form NAME=VALUE
@@ -122,5 +122,5 @@ package-failed = cannot change the package { $value }: { $why }
 package-description = provides { $value }
 package-not-on-host = a world has no network, and the host does not have this package. Install it on the host and try again.
 package-lacks-command = a world has no network, and the host does not have the command `{ $value }`. Install it on the host and try again.
-package-no-sshd = `ssh` and `scp` reach every server and running container without it, so you can skip this package.
-package-server-only = its commands work only on a server, not in a container.
+package-no-sshd = `ssh` and `scp` reach every server and running container without this package, so you can skip it.
+package-server-only = this package's commands work only on a server, not in a container.

@@ -21,7 +21,7 @@ doctor-fix-kernel = install a newer kernel
 doctor-cause-folder = the state folder is not usable: { $reason }
 doctor-fix-folder = export XDG_STATE_HOME=DIR   (a folder that you can write to)
 doctor-cause-apparmor = AppArmor restricts user namespaces to programs that have a profile (the default since Ubuntu 23.10)
-doctor-fix-apparmor = to allow them for this binary only, run:
+doctor-fix-apparmor = to allow user namespaces for this binary only, run:
     { $command }
     That command installs this profile:
 doctor-cause-clone = the system does not allow ordinary users to create user namespaces
@@ -40,7 +40,7 @@ doctor-cause-full = the disk is full, or you have exceeded your quota: { $reason
 doctor-fix-full = free some space; `terrarium worlds` lists saved worlds, and `terrarium worlds remove NAME` deletes one
 doctor-cause-fuse = /dev/fuse is missing or not accessible. The storage labs need it; the Raft labs do not.
 doctor-fix-fuse = sudo modprobe fuse && sudo chmod 666 /dev/fuse   (in a container: --device /dev/fuse)
-doctor-cause-ids = worlds have only one user id, so chown to other users fails in them. newuidmap is missing, or you have no subordinate ids.
+doctor-cause-ids = worlds have only one user id, so chown to other users fails in them. Either newuidmap is missing, or you have no subordinate ids.
 doctor-fix-ids = sudo apt install uidmap && echo $USER:{ $first }:65536 | sudo tee -a /etc/subuid /etc/subgid
 doctor-cause-terminal = the screen needs at least 80 × 24
 doctor-fix-terminal = enlarge the window or use a smaller font

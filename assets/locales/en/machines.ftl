@@ -1,7 +1,7 @@
 # Servers and their system commands.
 
 sandbox-cannot-open = cannot open the world
-sandbox-ended-early = it exited before it was ready; run `terrarium doctor` to find the cause
+sandbox-ended-early = the world exited before it was ready; run `terrarium doctor` to find the cause
 sandbox-program-replaced = the terrarium program was replaced while it was running; quit and start it again
 sandbox-world = world { $name }
 sandbox-not-running = it is not running; open it with `terrarium run --world { $name }`
@@ -28,7 +28,7 @@ getfattr-pattern = unsupported pattern { $pattern }; use part of a name, or `^` 
 editor-none = the host has no text editor; change files with `sed -i` or `cat > FILE` instead
 editor-replaced = not installed on the host; using { $editor } instead
 editor-vi = In vi, press i to type and Esc to stop typing. Then :wq saves and quits, and :q! quits without saving. Press Enter to continue.
-sudo-no-user = user { $user } does not exist; leave out the user to run as root
+sudo-no-user = user { $user } does not exist; omit the user name to run as root
 sudo-same-id = cannot switch to the user ID of { $user } here; only USER and HOME change
 sudo-cannot-return = cannot become root again, because a world has no setuid programs; type `exit` to return to the root shell
 
@@ -46,7 +46,7 @@ scp-needs-recursive = { $path }: not a regular file; use -r to copy a directory
 power-usage = usage: shutdown [-h|-r] now, poweroff, or reboot
 power-nothing-scheduled = No shutdown is scheduled: in a world, a shutdown always happens at once.
 power-no-delay = delays are not supported; shutting down now
-power-home-server = only the GlusterFS services of server1 were stopped, because your shell runs on it
+power-home-server = only the GlusterFS services of server1 were stopped, because your shell runs on that server
 power-off = { $server } is off; `lab start { $server }` turns it on
 
 systemctl-usage = usage: systemctl start|stop|restart|reload|status|enable|disable|is-active|is-enabled UNIT; `systemctl` alone lists the units
@@ -55,7 +55,7 @@ systemctl-no-unit = Failed to { $verb } { $unit }: Unit { $unit } not found. `sy
 systemctl-unknown-verb = Unknown command verb { $verb }. See `systemctl --help`.
 systemctl-glusterd-failed = Failed to start glusterd; see /var/log/glusterfs/glusterd.log
 systemctl-bricks-start = this unit does not start bricks; use `gluster volume start VOLUME force` or `systemctl restart glusterd`
-systemctl-built-in = this service is built into the world and keeps working
+systemctl-built-in = this service is built into the world and continues to work
 systemctl-still-running = the service is still running after { $seconds } s; end it with `kill -9`
 
 disk-formatted = { $device } is a simulated disk (a folder); it is now empty, with type { $type } and size { $size }.

@@ -228,25 +228,25 @@ report-written = Your report is in { $file }. To hand it in, run: terrarium subm
 report-not-ours = { $file } already exists and was not written by Terrarium; choose another name with --out
 report-same-file = { $file } is the submission itself, and replacing it would destroy its evidence; choose another name with --out
 report-copy-kept = { $file } may have been edited, so it was kept and the new copy has another name.
-report-hand-in = To hand it in, run `terrarium submit`, which adds your evidence.
-report-to-write = You have written { $n } of { $of } essays. `terrarium explain` lists them, and `terrarium explain LAB` opens one in your editor.
+report-hand-in = To hand in your report, run `terrarium submit`, which adds your evidence.
+report-to-write = You have written { $n } of { $of } essays. `terrarium explain` lists the essays, and `terrarium explain LAB` opens one in your editor.
 report-nobody = The report has no name on it. Add yours with: terrarium report --name NAME
 report-no-file = { $path } does not exist. FILE is a submission to read; for your own report, run `terrarium report` without it.
 report-unreadable = { $path }: { $why }
-report-unknown-labs = These labs are not loaded: { $labs }. Their evidence and essays are part of the submission, but are missing from the report's pages. To show them, use the course file or set TERRARIUM_LABS.
+report-unknown-labs = These labs are not loaded: { $labs }. Their evidence and essays are part of the submission, but are missing from the report's pages. To show these labs, use the course file or set TERRARIUM_LABS.
 report-damaged-log = { $n } { $n ->
         [one] record
        *[other] records
     } of the evidence log in { $folder } { $n ->
         [one] is
        *[other] are
-    } damaged and will not count. Restart the affected steps and pass them again.
+    } damaged and will earn no points. Restart the affected steps and pass them again.
 report-prints = Creating the PDF with { $printer }; this takes a few seconds.
 report-no-printer = no program that can create a PDF was found (looked for { $names }); open the HTML file in a browser and print it
 report-print-failed = { $printer } could not create the PDF ({ $why }); open the HTML file in a browser and print it
 report-commands-legend = Commands marked [x] appear in the report. Change that with --hide NUMBER or --show NUMBER.
 report-no-command = there is no command `{ $number }`; `terrarium report --commands` lists the numbers
-report-hidden = Hidden commands are left off the pages, but remain in the evidence that your teacher receives.
+report-hidden = Hidden commands are left out of the report, but remain in the evidence that your teacher receives.
 
 # Saved progress.
 progress-not-saved = Your progress is not being saved: { $why }
@@ -270,7 +270,7 @@ submit-nothing = You have not passed any step yet, so this submission earns no p
 submit-no-evidence = { $n } passed { $n ->
         [one] step has
        *[other] steps have
-    } no evidence, because early releases did not record any. The report marks them. Restart them and pass them again to earn their points.
+    } no evidence, because early releases did not record any. The report marks such steps. Restart them and pass them again to earn their points.
 submit-ask = Write the files? [y/N]
 submit-cancelled = cancelled; nothing was written
 submit-too-large = the submission would be larger than the limit of { $limit }; shorten your essays or leave out --appendix
@@ -284,11 +284,11 @@ course-is = You have joined as { $who }.
 course-labs = Labs that count: { $labs }
 course-no-number = `{ $number }` is not a student number, because it has no digits
 course-no-key = the course key is empty; ask your teacher for the course file or key
-course-key = The course key is `{ $key }`. Check that it matches your teacher's; otherwise your submission will be flagged.
+course-key = The course key is `{ $key }`. Check that it matches the key from your teacher; otherwise your submission will be flagged.
 course-none = You have not joined a course. Run `terrarium course join KEY NUMBER --name NAME`, where KEY is the course file or key from your teacher.
-course-begun = You started these labs before joining, so they use other values, which your teacher will see: { $labs }. To use your own values, restart each lab (Esc x, then Enter) and repeat its steps.
+course-begun = You started these labs before joining, so they do not use the values generated for you, and your teacher will see that: { $labs }. To use your own values, restart each lab (Esc x, then Enter) and repeat its steps.
 course-file-invalid = { $path }: { $why }
-course-file-extension = the name of a course file must end in .yaml, unlike { $path }
+course-file-extension = the name of a course file must end in .yaml, but { $path } does not
 course-file-newer = it has schema { $found }, but this release reads only schema 1; upgrade Terrarium
 course-file-nested = more than { $limit } brackets are open at once; check that this is a course file
 course-file-colon = line { $line } has a full-width colon; write an ASCII colon followed by a space
@@ -307,7 +307,7 @@ explain-empty = the input was empty, so your essay was not changed
 explain-how = Write above this line, then save and quit. In nano: Ctrl-O, Enter, Ctrl-X. In vi: press i to write; to finish, press Esc, type :wq and press Enter.
 explain-no-question = This lab has no essay question. Anything you write appears in your report.
 explain-saved = Saved your essay on { $lab }: { $length }. You can edit it again at any time.
-explain-no-match = no essay question matches “{ $words }”. These labs have one:{ $labs }
+explain-no-match = no essay question matches “{ $words }”. These labs have an essay question:{ $labs }
 explain-ambiguous = “{ $words }” matches several labs; name one of them:{ $labs }
 explain-editor-failed = the editor `{ $editor }` failed ({ $status }); set EDITOR, or edit { $file } directly
 
@@ -341,14 +341,14 @@ grade-missing = { $path }: no such file
 grade-key = none of these students joined with the course key `{ $key }`; check the key
 grade-exists = { $path } already exists; choose another name, or replace it with --force
 grade-written = Wrote { $path }
-grade-left-out = Not exported, because it has no points yet or no number that the platform knows: { $who }
+grade-left-out = Not exported, because the submission has no points yet or the platform does not know its student number: { $who }
 ask-why = In “{ $step }” you were asked: { $ask } What happened in your run, and why?
 
 # Review flags. Each id ends with the flag's name in the JSON output.
 doubt-unreadable = cannot be graded: { $why }
 doubt-copied = the same run as in { $from }
 doubt-words = shares a passage with { $file }, which both may have quoted: “{ $words }”
-doubt-seed = uses the values of student { $of }: either their work, or a typo when joining
+doubt-seed = uses the values of student { $of }: either this is that student's work, or the number was mistyped when joining
 doubt-edited = { $pages ->
         [one] one evidence record was
        *[other] { $pages } evidence records were
@@ -361,7 +361,7 @@ doubt-number = { $file } has the same number but a different name; ask whose num
 doubt-another = submitted the work of { $of }; ask the student
 doubt-says = the page names { $who }, but the evidence names someone else
 doubt-page = the page was edited; `terrarium report FILE` regenerates it from the evidence
-doubt-edition = done with another version of these labs, and your checks fail on it: { $labs }. Grade with the old lab files, or decide yourself
+doubt-edition = done with another version of these labs, and the work fails the checks in your version: { $labs }. Grade with the old lab files, or decide yourself
 doubt-unknown_lab = contains only work on unknown labs: { $labs }. Grade with the course file, or set TERRARIUM_LABS
 doubt-extra_lab = also contains work on unknown labs, which was not graded: { $labs }
 doubt-missing = submitted nothing
@@ -370,7 +370,7 @@ doubt-old = done on { $day }, long before it was submitted
 doubt-last = this file counts instead of the student's other file, { $other }
 doubt-given = this student's work was also submitted by { $by }; ask who copied it
 doubt-key = joined with a different course key
-doubt-before = started before joining the course, or with another number or key: { $labs }
+doubt-before = started before joining the course, or with another student number or course key: { $labs }
 doubt-nobody = has no student number
 
 # The roster.
@@ -441,8 +441,8 @@ help-grade-examples =
       terrarium grade --course course.yaml --canvas download.zip > import.csv
       terrarium grade --course cloud-2026 --lab partition --lab union in/
 
-    A passed step earns its points, less a tenth for each hint. A step done after a demonstration earns half. Retries and wrong predictions cost nothing. Every check is repeated on the submitted evidence. You grade the essays yourself.
+    A passed step earns its points, less a tenth for each hint. A step done after a demonstration earns half its points. Retries and wrong predictions cost nothing. Every check is repeated on the submitted evidence. You grade the essays yourself.
 
-    The course file says which labs count. With a key and no --lab, the original labs that appear in any submission count; for a single submission, all seven do.
+    The course file says which labs are graded. If you give a course key and no --lab, each of the seven standard labs is graded if it appears in any submission. With a single submission, all seven are graded.
 
     The hashes detect evidence that was edited by hand, but not a student who recomputes them, and no file shows who was at the keyboard. --csv lists questions to ask each student about their own run. Include earlier submissions to detect copies of them.

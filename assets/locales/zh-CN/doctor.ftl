@@ -17,7 +17,7 @@ doctor-detail-ids = { $count } 个 ID
 doctor-detail-size = { $columns } × { $rows }
 doctor-detail-took = 打开并关闭用时 { $ms } 毫秒
 doctor-cause-kernel = 当前内核缺少 mount_setattr（Linux 5.12 起提供）
-doctor-fix-kernel = 请安装更新的内核
+doctor-fix-kernel = 请安装较新版本的内核
 doctor-cause-folder = 状态目录不可用：{ $reason }
 doctor-fix-folder = export XDG_STATE_HOME=DIR   （DIR 是你有写权限的目录）
 doctor-cause-apparmor = AppArmor 只允许配有 profile 的程序使用用户命名空间（Ubuntu 23.10 起的默认设置）

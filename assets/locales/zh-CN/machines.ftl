@@ -1,7 +1,7 @@
 # 服务器及其系统命令。
 
 sandbox-cannot-open = 无法打开世界
-sandbox-ended-early = 它在就绪前退出了；请运行 `terrarium doctor` 查找原因
+sandbox-ended-early = 世界在就绪前退出了；请运行 `terrarium doctor` 查找原因
 sandbox-program-replaced = terrarium 程序在运行期间被替换了；请退出后重新启动
 sandbox-world = 世界 { $name }
 sandbox-not-running = 它没有在运行；请用 `terrarium run --world { $name }` 打开
@@ -46,7 +46,7 @@ scp-needs-recursive = { $path }：不是普通文件；复制目录请加 -r
 power-usage = 用法：shutdown [-h|-r] now、poweroff 或 reboot
 power-nothing-scheduled = 没有计划中的关机：世界中的关机总是立即执行。
 power-no-delay = 不支持延时；现在立即关机
-power-home-server = 你的 shell 运行在 server1 上，因此只停止了它的 GlusterFS 服务
+power-home-server = 你的 shell 运行在 server1 上，因此只停止了这台服务器的 GlusterFS 服务
 power-off = { $server } 已关机；用 `lab start { $server }` 开机
 
 systemctl-usage = 用法：systemctl start|stop|restart|reload|status|enable|disable|is-active|is-enabled 单元；只输入 `systemctl` 可列出所有单元

@@ -11,7 +11,7 @@ help-node-examples =
         --peer n1=127.0.0.1:7400 --peer n2=127.0.0.2:7400
     然后：redis-cli -h 127.0.0.1 SET x 5
 help-node-name = 节点名称
-help-node-bind = 客户端端口和节点间端口监听的 IP 地址
+help-node-bind = 监听的 IP 地址，供客户端和其他节点连接
 help-node-peers = 集群中的其他节点；每个节点指定一次
 help-node-data = 保存持久化状态的目录
 help-node-client_port = 客户端连接的端口（Redis 协议）
@@ -38,7 +38,7 @@ redis-cli-seconds = 应为秒数，例如 0.5
 redis-cli-resp3 = 这个 redis-cli 只支持 RESP2；请使用 `HELLO 2`，或改用支持 RESP3 的客户端库
 
 raft-no-leader = CLUSTERDOWN 未能及时选出 leader；请检查是否有过半数节点正在运行且相互连通
-raft-unconfirmed = CLUSTERDOWN 最近已知的 leader { $name } 未能及时确认这次写入；它之后可能生效，也可能丢失
+raft-unconfirmed = CLUSTERDOWN 最近已知的 leader { $name } 未能及时确认这次写入；这次写入之后可能生效，也可能丢失
 raft-no-answer = CLUSTERDOWN 最近已知的 leader { $name } 未能及时响应；请重试
 raft-bad-peer = 格式应为 NAME=ADDRESS:PORT，例如 n2=127.0.0.2:7400
 raft-bad-speed = 速度应在 0.001 到 1 之间

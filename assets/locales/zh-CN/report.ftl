@@ -43,7 +43,7 @@ report-passed = 通过
 report-shown = 由程序演示
 report-was-shown = 观看演示后完成（得一半分）
 report-open = 已开始，未通过
-report-refuted = 实验记录不支持
+report-refuted = 与实验记录不符
 report-edited = 实验记录被修改过
 report-edition = 在旧版实验中通过
 report-no_evidence = 已通过，但没有实验记录
@@ -164,7 +164,7 @@ progress-evidence-not-saved = 这一步的实验记录无法保存到 { $folder 
 progress-set-aside = 本实验的进度文件已损坏，实验将从头开始。原文件保留为 { $path }，已通过的步骤仍然计分。
 
 # `terrarium submit`.
-submit-nobody = 你还没有加入课程。请运行 `terrarium course join 课程文件或口令 学号 --name 姓名`，课程文件或口令由教师提供
+submit-nobody = 你还没有加入课程。请运行 `terrarium course join 课程文件或口令 学号 --name 姓名`，课程文件或课程口令由教师提供
 submit-holds =
     { $file } 将包含 { $who } 的以下内容：
       · 实验报告；
@@ -176,7 +176,7 @@ submit-nothing = 你还没有通过任何步骤，现在提交不会得分。
 submit-no-evidence = 有 { $n } 个已通过的步骤没有实验记录（早期版本不保存记录），报告中已标出。重做这些步骤即可得分。
 submit-ask = 是否生成文件？[y/N]
 submit-cancelled = 已取消，没有生成任何文件
-submit-too-large = 作业将超过 { $limit } 的大小上限；请缩短思考题，或不要使用 --appendix
+submit-too-large = 作业将超过 { $limit } 的大小上限；请缩短思考题的回答，或不要使用 --appendix
 submit-docx = 可编辑的 Word 版：{ $file }
 submit-pdf = PDF 版：{ $file }
 submit-no-pdf = 未生成 PDF：{ $why }
@@ -186,8 +186,8 @@ submit-written = 请提交 { $file }。评分只依据这个 HTML 文件，请�
 course-is = 你已加入课程：{ $who }。
 course-labs = 计分的实验：{ $labs }
 course-no-number = `{ $number }` 不含数字，不是有效的学号
-course-no-key = 课程口令为空；请向教师索取课程文件或口令
-course-key = 课程口令为 `{ $key }`。请与教师提供的口令核对，否则批改时作业会被标记。
+course-no-key = 课程口令为空；请向教师索取课程文件或课程口令
+course-key = 课程口令为 `{ $key }`。请与教师提供的课程口令核对；如果不一致，批改时作业会被标记。
 course-none = 你还没有加入课程。请运行 `terrarium course join 课程文件或口令 学号 --name 姓名`。
 course-begun = 以下实验是在加入课程之前开始的，使用的不是你的实验参数，教师批改时会看到：{ $labs }。如需使用自己的参数，请重新开始实验（在实验中按 Esc x，再按回车）并重做各步骤。
 course-file-invalid = { $path }：{ $why }
@@ -209,7 +209,7 @@ course-file-too-large = 打包后的文件将超过 { $limit } 的上限；请�
 explain-empty = 输入为空，原有的回答保持不变
 explain-how = 请在本行上方作答，完成后保存并退出。nano：依次按 Ctrl-O、回车、Ctrl-X。vi：按 i 开始输入；完成后按 Esc，输入 :wq 并回车。
 explain-no-question = 本实验没有思考题。你写的内容会出现在报告中。
-explain-saved = 已保存《{ $lab }》的思考题：{ $length }。可以随时继续修改。
+explain-saved = 已保存《{ $lab }》的思考题回答：{ $length }。可以随时继续修改。
 explain-no-match = 没有与“{ $words }”匹配的思考题。以下实验有思考题：{ $labs }
 explain-ambiguous = “{ $words }”匹配多个实验，请指定其中一个：{ $labs }
 explain-editor-failed = 编辑器 `{ $editor }` 运行失败（{ $status }）；请设置 EDITOR，或直接编辑 { $file }
@@ -224,11 +224,11 @@ unreadable-damaged = 文件不完整或已损坏，也可能是不含实验记�
 unreadable-file-size = 文件超过了作业的大小上限 { $limit }
 unreadable-large = 实验记录解压后超过 64 MiB 的上限
 unreadable-newer = 该文件由更新版本的 Terrarium 生成；请升级后再读取
-unreadable-world = 实验记录中的状态不可能出现
+unreadable-world = 实验记录中包含不可能出现的状态
 grade-look = 需要复核
 grade-open = 未通过
 grade-shown = 仅观看了演示
-grade-refuted = 实验记录不支持
+grade-refuted = 与实验记录不符
 grade-edited = 实验记录被修改过
 grade-no_evidence = 已通过，但没有实验记录（早期版本不保存记录）
 grade-if-own = 若确认是学生本人完成：{ $points } 分
@@ -241,7 +241,7 @@ grade-sum =
 grade-between = ；
 grade-one = --gradescope 只能处理一份作业；请只指定一个文件
 grade-missing = { $path }：文件不存在
-grade-key = 这些学生都不是用口令 `{ $key }` 加入课程的；请检查口令
+grade-key = 这些学生都不是用课程口令 `{ $key }` 加入课程的；请检查课程口令
 grade-exists = { $path } 已存在；请换一个文件名，或用 --force 覆盖
 grade-written = 已写入 { $path }
 grade-left-out = 未导出（尚无分数，或平台无法识别其学号）：{ $who }
@@ -249,7 +249,7 @@ ask-why = 步骤“{ $step }”中有这样一个问题：{ $ask } 你的实验�
 
 # Review flags. Each id ends with the flag's name in the JSON output.
 doubt-unreadable = 无法评分：{ $why }
-doubt-copied = 与 { $from } 是同一次实验
+doubt-copied = 与 { $from } 的记录来自同一次实验
 doubt-words = 与 { $file } 有一段文字相同（也可能引自同一来源）：“{ $words }”
 doubt-seed = 实验参数属于学号 { $of }：可能是该学生的作业，也可能是加入课程时输错了学号
 doubt-edited = 有 { $pages } 条实验记录被修改过
@@ -266,8 +266,8 @@ doubt-not_on_roster = 该学号不在名单中
 doubt-old = 完成于 { $day }，远早于提交时间
 doubt-last = 以本文件为准，不计该学生的另一个文件 { $other }
 doubt-given = { $by } 也提交了这名学生的作业；请核实
-doubt-key = 加入课程时使用了其他口令
-doubt-before = 在加入课程之前开始，或使用了其他学号或口令：{ $labs }
+doubt-key = 加入课程时输入的课程口令与本课程不符
+doubt-before = 在加入课程之前开始，或使用了不同的学号或课程口令：{ $labs }
 doubt-nobody = 没有学号
 
 # The roster.
@@ -313,7 +313,7 @@ help-report-examples =
 
     在实验中重做某一步并再次通过后，报告会改用新的记录，得分不变。
 help-report-file = 要读取的作业文件 [默认：你自己的实验]
-help-report-out = 输出的 HTML 文件；其他文件使用相同的主名
+help-report-out = 输出的 HTML 文件；其他格式的文件与它同名，仅扩展名不同
 help-report-name = 封面上的姓名（会被记住）
 help-report-pdf = 同时用 Chromium 系浏览器或 LibreOffice 生成 PDF
 help-report-docx = 同时生成 Word 文件
@@ -329,7 +329,7 @@ help-submit-examples =
       terrarium submit --yes --out x.html   不经确认直接生成
 
     HTML 文件包含实验报告和供 `terrarium grade` 批改的实验记录。程序不会发送任何内容，需要你自行提交。
-help-submit-out = 输出的 HTML 文件；Word 和 PDF 版使用相同的主名
+help-submit-out = 输出的 HTML 文件；Word 和 PDF 版与它同名，仅扩展名不同
 help-submit-yes = 不请求确认
 help-submit-appendix = 附上完整记录
 help-submit-no_pdf = 不生成 PDF
@@ -371,9 +371,9 @@ help-grade-examples =
 
     通过的步骤得到该步的分值，每查看一条提示扣十分之一；观看演示后再完成的得一半。重试和预测错误不扣分。每项检查都会根据实验记录重新执行。思考题由教师评分。
 
-    计分的实验由课程文件指定。只给口令且不写 --lab 时，七个基本实验中有人提交的才计分；只有一份作业时七个全部计分。
+    计分的实验由课程文件指定。如果只给出课程口令且未指定 --lab，则在七个基本实验中，只对有人提交过的实验计分；只有一份作业时七个全部计分。
 
-    校验码能发现手工修改，但无法发现重新计算了校验码的伪造，也无法证明是谁在操作。--csv 会列出可向每名学生提问的问题。同时指定往届作业，即可发现对它们的抄袭。
+    校验码能发现手工修改，但如果伪造者重新计算了校验码，就无法发现；校验码也不能证明是谁在操作。--csv 会列出一些问题，供教师向每名学生核实。批改时一并传入往届作业，即可发现抄袭往届的情况。
 help-grade-course = 课程文件（.yaml）或课程口令
 help-grade-roster = 学生名单（CSV 或 Excel）；未提交的学生也会各占一行
 help-grade-csv = 输出 UTF-8 编码的 CSV，每名学生一行，表头为英文
