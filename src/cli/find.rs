@@ -68,7 +68,8 @@ mod tests {
         );
         assert_eq!(
             found("kill"),
-            Err("‘kill’ does not identify one step; choose from 2 The 10 Lesson, 3 The 10 Lesson".into())
+            Err("‘kill’ does not identify one step; choose from 2 The 10 Lesson, 3 The 10 Lesson"
+                .into())
         );
     }
 }

@@ -23,7 +23,7 @@ pub enum ContainerEvent {
         pid: i32,
     },
     /// The container's mounts were set up or have changed.
-    Room(Room),
+    Room(FileSystems),
     /// `lxc-attach` started a command in the container.
     Attached { pid: i32, command: Vec<String> },
     /// An attached command ended.
@@ -36,7 +36,7 @@ pub enum ContainerEvent {
 
 /// The root file system and the mounts of a running container.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
-pub struct Room {
+pub struct FileSystems {
     pub rootfs: String,
     /// The type of the root file system, such as `ext4`, `fuse.aufs` or `overlay`.
     pub fstype: String,
@@ -44,6 +44,9 @@ pub struct Room {
     /// such as `/proc` and `/dev` are not listed.
     pub mounts: Vec<Mounted>,
 }
+
+/// The former name of [`FileSystems`].
+pub type Room = FileSystems;
 
 /// A mount as the container sees it.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]

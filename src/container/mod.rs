@@ -35,4 +35,4 @@ pub mod spec;
 pub(crate) mod values;
 pub(crate) mod wording;
 
-pub use event::{ContainerEvent, Details, Mounted, Room};
+pub use event::{ContainerEvent, Details, FileSystems, Mounted, Room};

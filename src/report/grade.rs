@@ -450,7 +450,7 @@ fn ask(
             ask: texts.with("ask-why", &args),
             truth: format!("{} · {}", out.truth, question.because),
         };
-        asked.push((!is_own, vars::mix(hand_in.cover.student.seed, &ask.ask), &page.lab, ask));
+        asked.push((!is_own, vars::mix(hand_in.cover.student.seed, &page.step), &page.lab, ask));
     }
     asked.sort_by_key(|(is_common, drawn, ..)| (*is_common, *drawn));
     if let Some(other) = asked.iter().position(|(.., lab, _)| *lab != asked[0].2) {

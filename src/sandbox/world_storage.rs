@@ -20,7 +20,7 @@ pub(super) fn local_root() -> PathBuf {
     format!("/var/tmp/terrarium-{}", geteuid()).into()
 }
 
-/// Returns the local store that stands in for the `worlds` folder of the state folder `state`.
+/// Returns the local store that replaces the `worlds` folder of the state folder `state`.
 fn local_store(state: &Path) -> PathBuf {
     let id = xxhash_rust::xxh64::xxh64(state.as_os_str().as_bytes(), 0);
     local_root().join(format!("{id:016x}"))

@@ -133,8 +133,7 @@ mod tests {
             .arg(clap::Arg::new("seed").long("seed").help("The seed"))
             .arg(clap::Arg::new("own").long("own").help("kept as it is"));
         let shown = translated(command, "help-run", &Texts::new("zh-CN")).render_help().to_string();
-        for text in ["新的世界", "随机", "kept as it is", "terrarium run --nodes 3"]
-        {
+        for text in ["新的世界", "随机", "kept as it is", "terrarium run --nodes 3"] {
             assert!(shown.contains(text), "{text}: {shown}");
         }
     }

@@ -315,11 +315,11 @@ impl Ui {
                 Some(match next {
                     Some(next) => Offer::Line(next.line),
                     None if lesson.phase == Phase::Showing => Offer::Wait("guide-showing"),
-                    None if lesson.is_lost(lang) => Offer::Wait("offer-mend"),
+                    None if lesson.is_lost(lang) => Offer::Wait("offer-see-guide"),
                     None if self.open_question().is_some() => Offer::Wait("offer-answer"),
                     // A command that has failed repeatedly is no longer suggested.
                     None if lesson.misses() && !lesson.failed.is_empty() => {
-                        Offer::Wait("offer-mend")
+                        Offer::Wait("offer-see-guide")
                     }
                     None if !lesson.holds
                         && lesson.step().lines.iter().any(|line| line.exercise) =>

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::Name;
-use crate::container::{ContainerEvent, Details, Room};
+use crate::container::{ContainerEvent, Details, FileSystems};
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -26,7 +26,7 @@ pub struct Container {
     /// The size of the root file system when it was created.
     pub bytes: u64,
     /// The root and the mounts, while the container is running.
-    pub room: Option<Room>,
+    pub room: Option<FileSystems>,
     /// The commands that `lxc-attach` is running, by process id.
     pub attached: BTreeMap<i32, Vec<String>>,
     /// The container's writable branch: its path, the size of its files, and the number of its

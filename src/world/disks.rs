@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::{Name, World};
-use crate::container::Room;
+use crate::container::FileSystems;
 use crate::sys::{self, Of};
 use crate::union::{BranchInfo, reserved_names};
 use crate::volume::layout::Range;
@@ -131,8 +131,8 @@ impl World {
     }
 
     /// Returns the branches of a container's root, or none if the root is a plain directory.
-    pub(super) fn branches_below(&self, room: &Room) -> &[BranchInfo] {
-        self.union.mounts.get(&room.rootfs).map_or(&[], |mount| &mount.branches)
+    pub(super) fn branches_below(&self, root: &FileSystems) -> &[BranchInfo] {
+        self.union.mounts.get(&root.rootfs).map_or(&[], |mount| &mount.branches)
     }
 }
 

@@ -26,4 +26,4 @@ soon() { local i; for i in $(seq 300); do "$@" >/dev/null 2>&1 && return; sleep 
 st() { lab status --json | jq -e "$1"; }
 g() { gluster --mode=script "$@"; }
 r() { redis-cli -h n1 "$@"; }
-export -f has says is no code soon st g r
+export -f no has says is code soon st g r

@@ -26,7 +26,7 @@ fn grade(home: &Home, file: &str) -> Value {
 
 /// Asserts that `new` has every field of `old` with the same value, except for wording.
 fn assert_extends(new: &Value, old: &Value, path: &str) {
-    const WORDING: [&str; 4] = ["title", "file", "why", "asked"];
+    const WORDING: [&str; 5] = ["title", "file", "why", "ask", "truth"];
     match (new, old) {
         (_, Value::Object(fields)) => {
             for (name, old) in fields.iter().filter(|(name, _)| !WORDING.contains(&name.as_str())) {

@@ -1,6 +1,6 @@
 //! Synthetic storage situations: volumes with faults, and containers that share one image.
 
-use terrarium::container::{ContainerEvent, Mounted, Room};
+use terrarium::container::{ContainerEvent, FileSystems, Mounted};
 use terrarium::lab::Picture;
 use terrarium::union::{BranchInfo, UnionEvent};
 use terrarium::volume::definition::{Brick, Status, Volume};
@@ -244,9 +244,9 @@ pub fn one_image() -> Story {
         fstype: "fuse.glusterfs".into(),
         dead: false,
     }];
-    let room = Room { rootfs: AT.into(), fstype: "fuse.aufs".into(), mounts };
+    let root = FileSystems { rootfs: AT.into(), fstype: "fuse.aufs".into(), mounts };
     for what in
-        [ContainerEvent::State { state: "RUNNING".into(), pid: 77 }, ContainerEvent::Room(room)]
+        [ContainerEvent::State { state: "RUNNING".into(), pid: 77 }, ContainerEvent::Room(root)]
     {
         says("container:aufstest2", what);
     }

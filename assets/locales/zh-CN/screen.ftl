@@ -294,7 +294,7 @@ offer-next = （下一步；将重新准备环境，不保留你的改动）
 offer-next-on = （下一步）
 offer-back = （实验已完成：返回列表）
 offer-answer = 按数字键回答问题
-offer-mend = 请查看指南中未完成的项；Esc u 重做这一步
+offer-see-guide = 请查看指南中未完成的项；Esc u 重做这一步
 offer-again = 按 Esc u 重试
 offer-exit = 输入 exit 返回实验的 shell
 offer-exercise = 请按要求自己写出命令；Esc h 查看提示
@@ -315,7 +315,7 @@ demo-none = 请指定要演示的实验：{ $names }
 demo-which-lab = 无法根据“{ $said }”确定实验；可选：{ $names }
 demo-which-step = 无法根据“{ $said }”确定步骤；可选：{ $names }
 demo-runs = 另一个终端中已有演示在运行；请先退出该演示（Esc q）
-hall-anew = 新集群
+hall-new-cluster = 新集群
 hall-undo = 重做这一步
 hall-skip = 跳过这一步
 

@@ -207,7 +207,7 @@ impl Person {
             (None, Some(_)) if check => Sees::Check,
             (None, Some(line)) if !self.is_over() => Sees::Command(line),
             (None, None)
-                if ["offer-mend", "offer-watch", "offer-wait", "offer-exercise"]
+                if ["offer-see-guide", "offer-watch", "offer-wait", "offer-exercise"]
                     .iter()
                     .any(|id| self.is_message(self.glass.grey(), id)) =>
             {

@@ -8,7 +8,7 @@ use super::super::layers::Backend;
 use super::super::mount;
 use super::super::mount::Source;
 use super::super::spec::Spec;
-use super::super::{Details, Mounted, Room};
+use super::super::{Details, FileSystems, Mounted};
 use super::spawn::{Launch, Running};
 
 /// The namespaces that a container can have, by their names in `/proc/PID/ns`.
@@ -19,13 +19,13 @@ const SHOWN_PROCESSES: usize = 32;
 const SHOWN_COMMAND: usize = 200;
 
 /// Returns the container's root file system and mounts.
-pub fn room(launch: &Launch, running: &Running) -> Room {
+pub fn room(launch: &Launch, running: &Running) -> FileSystems {
     let spec = &launch.spec;
     let text = fs::read_to_string(format!("/proc/{}/mountinfo", running.pid)).unwrap_or_default();
     let points = points(&text);
     let mut mounts = mounted(spec, &points);
     mounts.iter_mut().for_each(|mounted| mounted.dead = is_dead(running.pid.as_raw(), mounted));
-    Room {
+    FileSystems {
         rootfs: spec.rootfs.clone(),
         fstype: points.get("/").map(|p| p.fstype.to_string()).unwrap_or_default(),
         mounts,

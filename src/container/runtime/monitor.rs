@@ -16,7 +16,7 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::wait::waitpid;
 
 use super::super::protocol::{Reply, Request, State, Status};
-use super::super::{ContainerEvent, Details, Room};
+use super::super::{ContainerEvent, Details, FileSystems};
 use super::cgroup::Cgroups;
 use super::client::Client;
 use super::consoles::Consoles;
@@ -63,7 +63,7 @@ struct Connection {
 /// The container's last reported state, and when that state was checked.
 #[derive(Default)]
 struct Reported {
-    mounts: Room,
+    mounts: FileSystems,
     mounts_check: Check,
     details: Details,
     details_check: Check,

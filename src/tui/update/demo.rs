@@ -121,7 +121,7 @@ pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> 
         // Announce that the cluster was replaced. Otherwise the audience would think that Raft had
         // lost committed entries.
         if new.at > 0 && ui.past.is_renewed() {
-            title += &format!("  ·  {}", ui.texts.get("hall-anew"));
+            title += &format!("  ·  {}", ui.texts.get("hall-new-cluster"));
         }
         ui.tell(Paint::Bright, title);
         return None;
