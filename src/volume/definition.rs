@@ -22,8 +22,8 @@ pub struct Volume {
     pub status: Status,
     /// The number of bricks in a replica set, including any arbiter. 1 means no replication.
     pub replica: usize,
-    /// 1 if the last brick of each set is an arbiter, which stores names and metadata but no file
-    /// data. Otherwise 0.
+    /// 1 if the last brick of each replica set is an arbiter, which stores names and metadata but
+    /// no file data. Otherwise 0.
     #[serde(default)]
     pub arbiter: usize,
     /// The bricks in command-line order. Every `replica` consecutive bricks form a replica set.

@@ -56,8 +56,8 @@ pub enum VolumeEvent {
         /// The number of inodes that could not be healed yet.
         left: u64,
     },
-    /// A mount created a name on the subvolume that its hash selects. Reported only while the
-    /// screen is watching.
+    /// A mount created a name on the subvolume that the name's hash selects. Reported only while
+    /// the world is being watched in the TUI.
     Placed {
         volume: String,
         name: String,
@@ -74,8 +74,8 @@ pub enum VolumeEvent {
         to: String,
         bytes: u64,
     },
-    /// A request passed through one layer of the mount or a brick. Reported only while the screen
-    /// is watching.
+    /// A request passed through one layer of the mount or a brick. Reported only while the world is
+    /// being watched in the TUI.
     Step {
         volume: String,
         /// The request's number. All steps of a request share it, and later requests have larger

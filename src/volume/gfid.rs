@@ -21,7 +21,7 @@ impl Gfid {
         Self(*uuid::Uuid::new_v4().as_bytes())
     }
 
-    /// Returns a random gfid that shares its first two bytes with the last few hundred.
+    /// Returns a random gfid that shares its first two bytes with the last few hundred gfids.
     ///
     /// Their handles then share a directory. With fully random gfids, a brick would have to create
     /// one of 65,536 handle directories for almost every new file.

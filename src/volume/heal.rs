@@ -38,7 +38,7 @@ pub enum Choice {
     Source(usize),
     /// The replica with the latest ctime.
     LastChanged,
-    /// A replica whose size and mtime match more than half of the set.
+    /// A replica whose size and mtime are shared by more than half of the replica set.
     Majority,
 }
 
@@ -55,8 +55,8 @@ impl Choice {
     }
 }
 
-/// Returns the plan for one kind of difference. `copies` has one item per brick of the set, which
-/// is `None` if the brick did not answer.
+/// Returns the plan for one kind of difference. `copies` has one item per brick of the replica set.
+/// An item is `None` if the brick did not answer.
 pub fn plan(shape: &Shape, kind: Kind, copies: &[Option<Inode>], choice: Option<Choice>) -> Plan {
     let blames = Blames::new(shape, copies.iter().map(Option::as_ref));
     let ineligible = blames.ineligible(kind);
@@ -94,8 +94,8 @@ pub fn plan(shape: &Shape, kind: Kind, copies: &[Option<Inode>], choice: Option<
     }
 }
 
-/// Picks the source: the biggest file, then the highest dirty count, then the newest, then the
-/// first.
+/// Picks the biggest file as the source. Ties go to the highest dirty count, then to the newest
+/// file, then to the first brick.
 fn best(kind: Kind, blames: &Blames, copies: &[Option<Inode>], sources: Kids) -> Option<usize> {
     let rank = |i: usize| {
         let copy = copies[i].as_ref()?;

@@ -29,7 +29,8 @@ pub const MDS: &str = "user.glusterfs.dht.mds";
 pub const DIRTY: &str = "user.afr.dirty";
 /// The prefix of the pending counters. The client name of the blamed brick follows.
 pub const AFR: &str = "user.afr.";
-/// The prefix of the attributes that record a file's hard links, one each. 16 hex digits follow.
+/// The prefix of the attributes that record a file's hard links, one attribute per link. The prefix
+/// is followed by 16 hex digits.
 pub const GFID2PATH: &str = "user.gfid2path.";
 
 /// Returns true for the volume's own attributes, which users of a mount cannot list or change.
@@ -160,7 +161,8 @@ pub struct Time {
     pub nsec: u32,
 }
 
-/// `user.glusterfs.mdata`: 0x01, u64 flags, then ctime, mtime, atime as u64 seconds and u64 nanoseconds each.
+/// The value of `user.glusterfs.mdata`: the byte 0x01, u64 flags, and then ctime, mtime and atime.
+/// Each time is u64 seconds followed by u64 nanoseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Mdata {
     /// Last change of the inode.

@@ -7,7 +7,7 @@ use crate::volume::glusterd::protocol::{About, CliPeers};
 use crate::volume::glusterd::volfile;
 use crate::volume::rpc::admin::{Query, Report};
 
-/// The sections to which GlusterFS can limit a statedump. Here a dump is always complete.
+/// The sections to which GlusterFS can limit a statedump. Terrarium always dumps everything.
 const SECTIONS: [&str; 8] = ["all", "mem", "iobuf", "callpool", "priv", "fd", "inode", "history"];
 const SYNC_QUESTION: &str = "Sync volume may make data inaccessible while the sync is in \
     progress. Do you want to continue?";
@@ -46,7 +46,8 @@ pub fn log(session: &Session, words: &[&str]) -> Outcome {
     session.say("volume log-rotate: success", || leaf("volLogRotate", ""))
 }
 
-/// Peers exchange their volumes whenever they connect, so this only checks that they are connected.
+/// Runs `volume sync`. Peers exchange their volume definitions whenever they connect, so this only
+/// checks that the peers are connected.
 pub fn sync(session: &Session, words: &[&str]) -> Outcome {
     let (host, volume) = match words {
         [host] | [host, "all"] => (host, None),

@@ -57,7 +57,7 @@ fn run(args: &Args) -> io::Result<()> {
         return Ok(());
     }
     if args.first_use && place.was_started() {
-        // A newer or damaged store is the more useful explanation.
+        // If the store is damaged or from a newer release, report that error: it is more useful.
         manager::store::open(&place.state)?;
         return Err(io::Error::other(server_error("gluster-was-stopped", &place)));
     }

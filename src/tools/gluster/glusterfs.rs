@@ -99,7 +99,8 @@ fn source(arguments: &Arguments) -> Source {
     }
 }
 
-/// Returns `--machine` if given, else a daemon's server, else the current machine.
+/// Returns the machine that this client runs on: the value of `--machine` if given, otherwise the
+/// server for a daemon and the current machine for any other client.
 fn machine(arguments: &Arguments) -> String {
     let server = || arguments.servers.first().filter(|_| arguments.process_name != "fuse").cloned();
     arguments.machine.clone().or_else(server).unwrap_or_else(crate::sandbox::machines::current)

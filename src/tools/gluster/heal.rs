@@ -256,7 +256,7 @@ fn resolve_split_brain(session: &Session, name: &str, how: &Resolution, file: &s
         ));
     }
     let volume = healed_volume(session, name)?;
-    // The client names a file without a path as `heal info` lists it.
+    // The client expects a gfid in the form that `heal info` lists: `<gfid:…>`.
     let file = &if file.starts_with('/') { file.to_owned() } else { format!("<{file}>") };
     match resolve(&volume, &session.source(), &session.place.name, file, how) {
         Ok(text) => say(&text),

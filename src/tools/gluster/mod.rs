@@ -80,7 +80,7 @@ fn fail(line: &str) -> ExitCode {
     ExitCode::FAILURE
 }
 
-/// Runs commands from standard input until `quit` or its end. Returns the last exit code.
+/// Runs commands from standard input until `quit` or the end of input. Returns the last exit code.
 fn prompt(mut session: Session) -> u8 {
     let is_terminal = std::io::stdin().is_terminal();
     // Piped input is a script: its next line is a command, not the answer to a question.

@@ -41,8 +41,8 @@ pub fn set(session: &Session, words: &[&str]) -> Outcome {
     session.print("volume set: success\n", xml)
 }
 
-/// Refuses text that the store's `key=value` files cannot hold, and options that have their own
-/// command.
+/// Refuses text that the store's `key=value` files cannot hold. Also refuses options that must be
+/// set with a dedicated command.
 fn check(session: &Session, volume: &str, key: &str, value: &str) -> Result<(), String> {
     let has_control = key.chars().chain(value.chars()).any(char::is_control);
     if has_control || key.contains('=') || key.len() + value.len() > MAX_OPTION {

@@ -39,8 +39,8 @@ pub fn profile(session: &Session, words: &[&str]) -> Outcome {
 
 fn switch(session: &Session, name: &str, start: bool) -> Outcome {
     session.change(name, Change::Profile(start), false).map_err(Failure::Text)?;
-    // Bricks count all the time, so a new profile begins by clearing their counters. The bricks of
-    // a stopped volume have none.
+    // Bricks count operations all the time, so a new profile begins by clearing their counters. The
+    // bricks of a stopped volume have no counters to clear.
     if let (true, Ok(volume)) = (start, session.volume(name)) {
         let _ = session.query_bricks(&volume, &Query::ClearProfile);
     }

@@ -17,7 +17,7 @@ use crate::volume::rpc::admin as brick;
 
 /// How long a command waits for glusterd.
 const TIMEOUT: Duration = Duration::from_secs(600);
-/// The size limit of a line typed at a prompt. The rest of a longer line counts as a new line.
+/// The size limit of a line typed at a prompt. Any excess is read as the next line.
 const LINE_LIMIT: u64 = 1 << 20;
 const NOT_RUNNING: &str = "Connection failed. Please check if gluster daemon is operational.";
 const TIMED_OUT: &str = "Error : Request timed out";
@@ -57,7 +57,7 @@ impl Failure {
         Self::Failed { prefix: prefix.into(), reason: reason.into() }
     }
 
-    /// Prints why the arguments are wrong. The usage follows.
+    /// Prints why the arguments are wrong. The command's usage is printed afterwards.
     pub fn misused(why: impl AsRef<str>) -> Self {
         warn(why.as_ref());
         Self::Usage

@@ -73,7 +73,8 @@ pub fn status(session: &Session, words: &[&str]) -> Outcome {
     session.print(&text, || vec![node("volStatus", vec![node("volumes", elements)])])
 }
 
-/// Parses the words after the volume name into the form and the only brick to show.
+/// Parses the words after the volume name. Returns the output form and, if one is named, the brick
+/// to show.
 fn parse<'a>(words: &[&'a str]) -> Result<(Form, Option<&'a str>), Failure> {
     let form = |word: &str| match word {
         "detail" => Some(Form::Detail),
@@ -145,7 +146,8 @@ impl Row<'_> {
         self.report.pid.map_or(("N/A".into(), "N/A"), |_| (self.report.port.to_string(), "0"))
     }
 
-    /// Prefers the brick's own figures for the space, because its disk may be simulated.
+    /// Returns the brick's disk details. The sizes come from the brick process if possible, because
+    /// its disk may be simulated.
     fn disk(&self) -> Option<Disk> {
         let mut disk = self.report.disk.clone()?;
         if let Some(admin::Status { space, .. }) = self.status {
@@ -194,7 +196,8 @@ impl View<'_> {
         out
     }
 
-    /// Returns the task of the server that is still running it, or else of the worst outcome.
+    /// Returns the task as reported by a server that is still running it. If no server is, returns
+    /// the report with the worst outcome.
     fn task(&self) -> Option<&Task> {
         let rank = |task: &&Task| match task.progress.state {
             DefragState::InProgress => 4,

@@ -18,15 +18,16 @@ const ARBITER_COUNTS: &str = "For arbiter configuration, replica count must be 2
 const LOOPBACK: &str = "Please provide a valid hostname/ip other than localhost, 127.0.0.1 or \
     loopback address (0.0.0.0 to 0.255.255.255).";
 
-/// The longest volume name and brick name, in bytes. Both become parts of file names.
+/// The maximum lengths of a volume name and a brick name, in bytes. Both names become parts of file
+/// names.
 const MAX_VOLUME_NAME: usize = 64;
 const MAX_BRICK_NAME: usize = 180;
-/// The highest replica count. A set's bricks must fit in the client's child mask.
+/// The highest replica count. A replica set's bricks must fit in the client's child mask.
 const MAX_REPLICA: usize = 32;
 
 /// The arguments `[replica N [arbiter 1]] [transport tcp] BRICK… [force]`.
 pub struct NewBricks {
-    /// The number of bricks in a set, including any arbiter.
+    /// The number of bricks in a replica set, including any arbiter.
     pub replica: Option<usize>,
     pub arbiter: usize,
     pub bricks: Vec<Brick>,
@@ -177,7 +178,7 @@ fn run(session: &Session, name: &str, change: Change, force: bool) -> Outcome {
         Change::Stop => ("stop", "volStop", ""),
         _ => ("delete", "volDelete", ""),
     };
-    // XML output shows the id, which exists only after `create` and only before `delete`.
+    // XML output shows the volume's id, which exists only after `create` and before `delete`.
     let id = || session.xml.then(|| session.volume(name).ok()).flatten().map(|volume| volume.id);
     let (id_before, prefix) = (id(), format!("volume {verb}: {name}"));
     session.change(name, change, force).map_err(|why| Failure::failed(&prefix, &why))?;

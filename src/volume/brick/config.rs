@@ -34,8 +34,9 @@ impl Config {
 }
 
 impl Brick {
-    /// Applies a definition in which this brick has the index `index`, or is missing. `servers`
-    /// holds the addresses of the volume's servers.
+    /// Applies a volume definition. `index` is this brick's position in it, or `None` if the
+    /// definition does not include this brick. `servers` holds the addresses of the volume's
+    /// servers.
     pub(crate) fn configure(
         &self,
         volume: Volume,

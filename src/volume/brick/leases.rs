@@ -1,10 +1,10 @@
 //! Leases, which let a mount cache and take locks without waiting.
 //!
 //! A brick grants its lease to a mount that is the only user of the volume, as long as no file on
-//! the brick blames a replica. The mount renews it with every ping. Before the brick admits a
-//! second user or gives any other client a lock, it recalls the lease and waits until the holder
-//! returns it, disconnects or lets it expire. A cache under a lease is therefore never stale, even
-//! if its mount is cut off and misses the recall.
+//! the brick blames a replica. The mount renews the lease with every ping. The brick recalls the
+//! lease before it admits a second user or gives any other client a lock. It then waits until the
+//! holder returns the lease, disconnects or lets the lease expire. A cache under a lease is
+//! therefore never stale, even if its mount is cut off and misses the recall.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +14,7 @@ use super::locks::Session;
 use super::{Brick, State, Work};
 use crate::volume::rpc::{LEASE, Reply, ToClient};
 
-/// The extra wait after a lease expires, for what the holder's kernel has cached.
+/// The extra wait after a lease expires, so that the holder's kernel cache expires too.
 const KERNEL_CACHE: Duration = Duration::from_secs(1);
 
 /// A session's lease, with the time of its last renewal.
@@ -51,8 +51,8 @@ impl State {
         if holds { Ok(Reply::Done) } else { Err(Errno::EAGAIN) }
     }
 
-    /// Recalls all leases except those of the client behind `requester`. Returns true if any of
-    /// them has not ended yet.
+    /// Recalls all leases except those of the client that owns the session `requester`. Returns
+    /// true if any recalled lease has not ended yet.
     pub(super) fn recall_leases(&mut self, requester: Option<Session>) -> bool {
         let own = requester.and_then(|session| self.client_id(session));
         let mut outstanding = false;
@@ -79,7 +79,7 @@ impl State {
 
 impl Brick {
     /// Ends the recalled leases that have expired by `now`. Returns true if any are left, in which
-    /// case the caller must call it again later.
+    /// case the caller must call this method again later.
     pub(super) fn expire_leases(&self, now: Instant) -> bool {
         let mut state = self.state.lock();
         let mut outstanding = false;

@@ -35,8 +35,8 @@ impl<W> Default for Locks<W> {
 
 impl<W> Locks<W> {
     /// Requests a lock and returns true if the session now holds it, or already did. Otherwise, if
-    /// `wait` is `Some`, the request is queued, and a later call returns the value when it grants
-    /// the lock.
+    /// `wait` is `Some`, the request is queued. The call that later grants the lock returns the
+    /// value in `wait`.
     pub fn lock(&mut self, session: Session, lock: &Lock, wait: Option<W>) -> bool {
         let queue = self
             .queues

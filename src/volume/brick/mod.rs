@@ -39,8 +39,8 @@ use super::gfid::Gfid;
 use super::rpc::admin::ClientStatus;
 use super::rpc::{Domain, Fop, Hello, Iatt, Inode, Lock, Reply, Request, ToClient};
 
-/// The destination of the messages for one client. It is called from any thread, and must not call
-/// back into the brick.
+/// The destination of the messages for one client. Its methods may be called from any thread, and
+/// must not call back into the brick.
 pub trait Outbox: Send + Sync {
     /// Sends a message with its payload. A failure ends the session.
     fn send(&self, message: &ToClient, payload: &[u8]);
@@ -167,7 +167,8 @@ impl Brick {
         drop(state);
         if let Some((version, json)) = definition {
             outbox.send(&ToClient::Definition(json), &[]);
-            // Record it only now, so that another thread's answer cannot overtake the definition.
+            // Record the version only after sending, so that another thread's answer cannot
+            // overtake the definition.
             if let Some(client) = self.state.lock().sessions.get_mut(&session) {
                 client.version = client.version.max(Some(version));
             }

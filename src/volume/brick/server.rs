@@ -24,7 +24,8 @@ use crate::world::{Reporter, What};
 /// How long a write to a client may block.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The shortest silence after which a client counts as dead, whatever `network.ping-timeout` is.
+/// The minimum time for which a client must be silent before it is considered dead, even if
+/// `network.ping-timeout` is shorter.
 const MIN_SILENCE: Duration = Duration::from_secs(10);
 
 /// How long a disconnected client keeps its file locks and unlinked open files.
@@ -96,7 +97,8 @@ impl Server {
         let address = stream.peer_addr()?.to_string();
         let connection = Arc::new_cyclic(|this| Connection {
             stream: Mutex::new(stream),
-            // The switch knows both ends by the names that the client dialled with.
+            // The link switch identifies both ends by the names that the client sent when it
+            // connected.
             sender: Sender::new(&dial.to, &dial.from),
             pushes: self.pushes.clone(),
             this: this.clone(),
@@ -136,7 +138,7 @@ impl Server {
                     .set_read_timeout(timeout.map(|timeout| timeout.max(MIN_SILENCE)))?;
             }
             if request.fops.iter().any(|fop| matches!(fop, Fop::Fsync { .. } | Fop::Admin(_))) {
-                // These are slow, and later requests need not wait for them.
+                // These requests are slow, and later requests need not wait for them.
                 let brick = self.brick.clone();
                 std::thread::Builder::new()
                     .spawn(move || brick.handle(session, request, payload))?;

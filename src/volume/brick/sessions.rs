@@ -113,7 +113,8 @@ impl Brick {
     }
 
     /// Notifies the other mounts that a file has lost its last name. The file is kept until each of
-    /// them has closed it. `keep` is the caller's own request, and `kept` is what the store did.
+    /// them has closed it. `keep` is true if the calling client has the file open, and `kept` is
+    /// true if the store has kept the file.
     pub(super) fn removed(&self, session: Session, gone: Option<Gfid>, (keep, kept): (bool, bool)) {
         let Some(gfid) = gone.filter(|_| kept) else { return };
         let mut state = self.state.lock();

@@ -8,7 +8,7 @@ use crate::volume::rpc::admin::{FopLatency, Metric, Period, Profile};
 use crate::volume::rpc::{Access, Fop, Reply};
 use crate::volume::xattr::Time;
 
-/// The most files that are ranked per metric. Beyond that, the lower half is forgotten.
+/// The maximum number of files ranked per metric. Beyond that, the lower half is dropped.
 const MAX_FILES: usize = 10_000;
 
 /// What must be remembered about a fop while it runs.

@@ -33,11 +33,12 @@ use crate::world::wire::{Dial, write_frame};
 pub const RETRY: Duration = Duration::from_millis(500);
 /// The first delay between two connection attempts.
 const SOON: Duration = Duration::from_millis(100);
-/// The time allowed, when the route changes, for requests to finish and then for reconnecting.
+/// When the route changes, the time allowed for requests to finish. Reconnecting is then allowed
+/// the same time again.
 pub const REROUTE: Duration = Duration::from_secs(2);
 /// The time allowed for connecting and for the handshake.
 const PATIENCE: Duration = Duration::from_secs(6);
-/// How long a deferred message waits for a request that it can travel with.
+/// How long a deferred message waits to be sent together with a request.
 const DEFERRAL: Duration = Duration::from_millis(3);
 
 /// Sends connections to a thread that flushes their deferred messages after [`DEFERRAL`].
@@ -148,7 +149,7 @@ pub struct Connection {
     /// The ping timeout in milliseconds.
     patience: AtomicU64,
     lease: Mutex<Lease>,
-    /// The id of the latest ping, and its request for the lease.
+    /// The id of the latest ping, and the ticket for the lease request that the ping carries.
     ping: Mutex<Option<(u64, Ticket)>>,
     /// Held for reading while a request that relies on the lease is being sent.
     lease_users: RwLock<()>,
@@ -160,8 +161,8 @@ pub struct Connection {
     kicked: (Mutex<bool>, Condvar),
     ended: AtomicBool,
     detail: AtomicBool,
-    /// True during a deliberate reconnection. `relinked` is signalled when that succeeds or times
-    /// out.
+    /// True during a deliberate reconnection. `relinked` is signalled when the reconnection
+    /// succeeds or times out.
     rerouting: AtomicBool,
     relinked: Condvar,
 }
@@ -431,8 +432,8 @@ impl Connection {
         self.detail.store(on, Relaxed);
     }
 
-    /// Sends fops. The answer is stored at index `place` of `gather`. The call fails unless the
-    /// connection's number is `epoch`, or `epoch` is 0.
+    /// Sends fops. The answer is stored at index `place` of `gather`. If `epoch` is not 0, the call
+    /// fails unless `epoch` is the connection's current number.
     pub fn send(
         &self,
         epoch: u64,
@@ -462,7 +463,8 @@ impl Connection {
         }
     }
 
-    /// Like [`Connection::post`], but waits a few milliseconds for a request to travel with.
+    /// Like [`Connection::post`], but waits a few milliseconds so that the fops can be sent
+    /// together with the next request.
     fn post_later(self: &Arc<Self>, epoch: u64, fops: Vec<Fop>) {
         let kind = fops.first().map_or("NULL", Fop::name);
         let Ok(message) = self.sender.header(kind, <_>::default(), &Request { id: 0, fops }, 0)
@@ -477,7 +479,8 @@ impl Connection {
         }
     }
 
-    /// Sends the deferred messages. If a write is blocked, they go out with the next one instead.
+    /// Sends the deferred messages. If another write is blocked, they go out with the next write
+    /// instead.
     fn flush(&self) {
         self.is_flush_scheduled.store(false, Relaxed);
         let link = self.link.try_lock_for(Duration::from_millis(100));
@@ -494,7 +497,7 @@ impl Connection {
         });
     }
 
-    /// Returns false if the requested connection no longer exists.
+    /// Writes a request to the socket. Returns false if the requested connection no longer exists.
     fn write(
         &self,
         id: u64,
@@ -517,7 +520,8 @@ impl Connection {
             // The brick will recall the lease, but the recall may arrive after the answer.
             self.lease.lock().abandon();
         }
-        // Name a compound request after its last change, or else after its first fop.
+        // Name a compound request after its last change, or after its first fop if it has no
+        // change.
         let kind = fops
             .iter()
             .rev()

@@ -1,11 +1,13 @@
 //! DHT (distributed hash table): presents all replica sets as one directory tree.
 //!
-//! A directory exists on every set, and a file on one. The hash of a name and the layout of its
-//! directory select the **hashed** set. A file can be on another set, for example after a rename or
-//! a layout change. The hashed set then has a **link-to file** under that name: an empty file with
-//! mode `---------T` that names the set with the data. Link-to files are only hints.
+//! A directory exists on every replica set, and a file exists on only one. The hash of a name and
+//! the layout of its directory select the name's **hashed** replica set. A file can be on another
+//! replica set, for example after a rename or a layout change. The hashed replica set then has a
+//! **link-to file** under that name: an empty file with mode `---------T` that names the replica
+//! set with the data. Link-to files are only hints.
 //!
-//! Locks are always taken in this order: layout locks, inode locks by set, then entry locks.
+//! Locks are always taken in this order: layout locks, inode locks (in the order of the replica
+//! sets), then entry locks.
 
 mod directories;
 mod entries;
@@ -32,12 +34,12 @@ use crate::volume::rpc::{Change, Fop, Iatt, Inode, Reply};
 /// The replica sets of one version of a volume.
 pub struct Graph {
     pub volume: Volume,
-    /// The sets, in the volume's order.
+    /// The replica sets, in the volume's order.
     pub sets: Vec<Arc<Set>>,
 }
 
 impl Graph {
-    /// Returns a set's name, as stored in link-to files.
+    /// Returns a replica set's name, as stored in link-to files.
     pub fn name(&self, set: usize) -> String {
         self.volume.subvolume_name(set)
     }
@@ -47,8 +49,9 @@ impl Graph {
         self.sets.iter().map(|set| set.wire.lease()).sum()
     }
 
-    /// Returns how often a search must visit all sets before it may report that nothing was found.
-    /// One visit can miss a file that moves from a later set to an earlier one meanwhile.
+    /// Returns how many times a search must visit all replica sets before it may report that
+    /// nothing was found. A single pass can miss a file that is moving to a replica set already
+    /// visited.
     fn sweeps(&self) -> usize {
         if self.sets.len() == 1 || self.lease().is_some() { 1 } else { 2 }
     }
@@ -60,22 +63,22 @@ pub struct Files {
     known: Mutex<Known>,
 }
 
-/// What the client remembers about one graph under one lease, or under none.
+/// Cached file locations and layouts. They are valid for one graph and one lease state.
 #[derive(Default)]
 struct Known {
     /// The graph's address and the lease.
     valid_for: (usize, Option<u64>),
-    /// The set on which each file was last seen.
+    /// The replica set on which each file was last seen.
     places: HashMap<Gfid, usize>,
     /// The layouts of directories. They are kept only under a lease.
     layouts: HashMap<Gfid, Arc<Layout>>,
     space: Option<space::Survey>,
 }
 
-/// The most places, and the most layouts, that are remembered.
+/// The maximum number of entries in each of `places` and `layouts`.
 const MAX_KNOWN: usize = 200_000;
 
-/// How often an operation is tried when its file keeps moving or the volume keeps changing.
+/// How many times an operation is tried when its file keeps moving or the volume keeps changing.
 const ATTEMPTS: usize = 8;
 
 impl Files {
@@ -140,7 +143,7 @@ impl Files {
         *self.known.lock() = Known::default();
     }
 
-    /// Forgets the place and the layout of an inode that was deleted or moved.
+    /// Forgets the location and the layout of an inode that was deleted or moved.
     pub fn forget(&self, gfid: Gfid) {
         let mut known = self.known.lock();
         known.places.remove(&gfid);
@@ -164,7 +167,7 @@ impl Files {
         })
     }
 
-    /// Finds the set that holds an inode, starting with the set where it was last seen. An
+    /// Finds the replica set that holds an inode, starting with the set where it was last seen. An
     /// interrupted migration of the inode is finished or undone first.
     pub(super) fn locate(&self, graph: &Graph, gfid: Gfid) -> Result<(usize, Inode), i32> {
         let (count, mut errno) = (graph.sets.len(), libc::ENOENT);
@@ -186,12 +189,12 @@ impl Files {
         Err(errno)
     }
 
-    /// Returns the set that holds an inode.
+    /// Returns the replica set that holds an inode.
     pub fn set_of(&self, gfid: Gfid) -> Result<Arc<Set>, i32> {
         self.reading(|graph| Ok(graph.sets[self.place_of(graph, gfid)?].clone()))
     }
 
-    /// Returns the index of the set where an inode was last seen, or searches for it.
+    /// Returns the index of the replica set where an inode was last seen, or searches for it.
     fn place_of(&self, graph: &Graph, gfid: Gfid) -> Result<usize, i32> {
         if graph.sets.len() == 1 {
             return Ok(0);
@@ -200,7 +203,7 @@ impl Files {
             return Ok(*place);
         }
         match self.locate(graph, gfid) {
-            // The metadata is in split-brain, but the user must still be able to resolve that.
+            // The metadata is in split-brain, but the user must still reach the file to resolve it.
             Err(libc::EIO) => {
                 let holds =
                     |set: &Arc<Set>| set.any_copy(gfid).is_some_and(|copy| copy.is_usable());
@@ -210,7 +213,8 @@ impl Files {
         }
     }
 
-    /// Runs an operation on the set that holds an inode, and follows the inode if it has moved.
+    /// Runs an operation on the replica set that holds an inode, and follows the inode if it has
+    /// moved.
     fn on_file<T>(&self, gfid: Gfid, act: impl Fn(&Set) -> Result<T, i32>) -> Result<T, i32> {
         self.retrying(|graph| {
             let set = &graph.sets[self.place_of(graph, gfid)?];
@@ -273,13 +277,13 @@ impl Files {
         self.on_file(gfid, |set| set.sync(gfid, data))
     }
 
-    /// Sets the mode, owner or timestamps. For a directory, it does so on every set.
+    /// Sets the mode, owner or timestamps. For a directory, it does so on every replica set.
     pub fn setattr(&self, gfid: Gfid, is_dir: bool, change: &Change) -> Result<Iatt, i32> {
         let fop = Fop::Setattr { gfid, change: change.clone() };
         self.metadata(gfid, is_dir, &fop)?.iatt().ok_or(libc::EIO)
     }
 
-    /// Runs a metadata change. For a directory, it succeeds if it does on any set.
+    /// Runs a metadata change. For a directory, success on any one replica set is enough.
     pub fn metadata(&self, gfid: Gfid, is_dir: bool, fop: &Fop) -> Result<Reply, i32> {
         if !is_dir {
             return self.on_file(gfid, |set| set.change_metadata(gfid, fop));

@@ -106,7 +106,8 @@ fn inspect(set: &Set, bricks: &[Brick], kid: usize, gfid: Gfid) -> Option<Waitin
     let kinds = [Kind::Data, Kind::Metadata, Kind::Entry];
     let is_accused = kinds.iter().any(|kind| !blames.accused(*kind).is_empty());
     let is_free = |domain| is_free(set, kid, Lock { domain, gfid, name: None });
-    // An inode that is only dirty and is locked by a client is being written, and needs no heal.
+    // If an inode is dirty but not blamed, and a client has locked it, it is being written and
+    // needs no heal.
     if blames.is_clean() || (!is_accused && !is_free(Domain::Inode)) {
         return None;
     }
@@ -180,7 +181,7 @@ fn resolve_in(
     if !blames.is_split(Kind::Data) && !blames.is_split(Kind::Metadata) {
         return Err(format!("Healing {path} failed: File not in split-brain."));
     }
-    // Choose the source now, because healing the first kind makes the timestamps equal.
+    // Choose the source now, because healing one kind of change makes the timestamps equal.
     let source = chosen(&copies, blames.present() - set.shape.arbiters, choice)
         .map(Choice::Source)
         .ok_or_else(undecided)?;

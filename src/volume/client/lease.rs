@@ -1,7 +1,7 @@
 //! The client's side of one brick's lease. This module is pure.
 //!
-//! Grants arrive as answers to pings, and recalls as notifications, so a recall can overtake an
-//! earlier grant. A grant therefore counts only if no recall was in progress at any time since its
+//! Grants arrive as answers to pings, and recalls arrive as notifications, so a recall can overtake
+//! an earlier grant. A grant is therefore valid only if no recall has been in progress since its
 //! ping was sent.
 
 use std::time::Instant;

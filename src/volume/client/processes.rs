@@ -126,7 +126,7 @@ pub(super) fn start(
     let shared: Arc<OnceLock<Weak<Session>>> = Arc::default();
     let asked = shared.clone();
     let answering = move |question: Question| {
-        // The keeper's first requests are for the session that is still being created.
+        // The keeper's first requests can arrive while the session is still being created.
         let session = asked.wait().upgrade();
         let answer = answer(session.as_deref(), &question.ask);
         question.answer(answer);

@@ -1,10 +1,10 @@
 //! The rebalance worker, which serves `volume rebalance` and `volume remove-brick`.
 //!
 //! One worker per server walks the tree. In each directory it reassigns the hash ranges, which is
-//! all that [`DefragMode::FixLayout`] does. It then migrates the files that are on its own sets and
-//! now hash to another. A set belongs to the server of its first brick.
+//! all that [`DefragMode::FixLayout`] does. It then migrates the files that are on its own replica
+//! sets and now hash to another. A set belongs to the server of its first brick.
 //!
-//! A migration needs all bricks of both sets, so the walk is repeated while some files are
+//! A migration needs all bricks of both replica sets, so the walk is repeated while some files are
 //! postponed. A worker keeps no state, and can be killed and restarted at any time.
 //!
 //! A rebalance skips files with several hard links, and files whose target is short of space.
@@ -67,7 +67,8 @@ pub struct Mover {
 }
 
 impl Mover {
-    /// Creates a worker. With `tells`, it reports its progress to this server's glusterd.
+    /// Creates a worker. If `tells` is true, the worker reports its progress to this server's
+    /// glusterd.
     pub fn new(session: Arc<Session>, machine: &str, mode: DefragMode, tells: bool) -> Self {
         let volume = session.files.graph().volume.name.clone();
         let progress = Defrag { volume, state: DefragState::InProgress, ..Defrag::default() };
@@ -156,7 +157,7 @@ impl Mover {
         }
         self.reported = Some(Instant::now());
         self.progress.seconds = self.started.elapsed().as_secs();
-        // The first attempt may find the connection to a glusterd that has since restarted.
+        // The first attempt may fail because glusterd has restarted since the last report.
         for _ in 0..2 {
             let glusterd =
                 self.glusterd.take().or_else(|| Manager::dial(&self.machine, &self.machine).ok());
@@ -188,7 +189,7 @@ pub(super) struct Walk<'a> {
     pub files: &'a Files,
     pub graph: &'a Graph,
     pub mode: DefragMode,
-    /// Whether this worker migrates the files of each set.
+    /// Whether this worker migrates the files of each replica set.
     pub own: Vec<bool>,
 }
 
@@ -220,13 +221,14 @@ impl Walk<'_> {
         }
     }
 
-    /// Returns true if the files of this set are migrated, by this worker or by another.
+    /// Returns true if the files of this replica set are migrated, by this worker or by another.
     fn is_source(&self, set: usize) -> bool {
         self.mode != DefragMode::RemoveBrick || self.graph.volume.is_decommissioned(set)
     }
 
-    /// Fails with EAGAIN if a file remains on a set that is being removed. A walk misses a file
-    /// that is renamed into a directory it has already visited, so this lists the bricks by gfid.
+    /// Fails with EAGAIN if a file remains on a replica set that is being removed. A walk misses a
+    /// file that is renamed into a directory it has already visited, so this lists the bricks by
+    /// gfid.
     fn check_emptied(&self) -> Result<(), i32> {
         for place in (0..self.graph.sets.len()).filter(|set| self.own[*set] && self.is_source(*set))
         {
@@ -236,7 +238,8 @@ impl Walk<'_> {
                     Ok(link) if link.linkto.is_some() && link.migration.is_none() => {}
                     Err(libc::ENOENT) => {}
                     _ => {
-                        // This settles an interrupted migration, which a walk may not see.
+                        // This finishes or undoes an interrupted migration, which a walk may not
+                        // see.
                         let _ = self.files.locate(self.graph, gfid);
                         return Err(libc::EAGAIN);
                     }
@@ -298,7 +301,8 @@ impl Walk<'_> {
         Ok(true)
     }
 
-    /// Migrates a file if it hashes to another set, or removes a link-to file that is not needed.
+    /// Migrates a file if it hashes to another replica set, or removes a link-to file that is not
+    /// needed.
     fn file(
         &self,
         from: usize,
@@ -340,8 +344,8 @@ impl Walk<'_> {
         }
     }
 
-    /// Resolves two files with one name on different sets, which an interrupted rename can leave.
-    /// The one that changed earlier is renamed to `NAME.GFID`.
+    /// Resolves a conflict between two files with the same name on different replica sets, which an
+    /// interrupted rename can leave. The file that changed earlier is renamed to `NAME.GFID`.
     fn set_aside(
         &self,
         (from, to): (usize, usize),

@@ -66,7 +66,7 @@ pub fn run(volume: &Volume, source: &Source, machine: &str) -> io::Result<Outcom
                             outcome.corrupt.push(Corrupt { gfid, brick: brick.path.clone(), path });
                         }
                     }
-                    // It was deleted, or is a link-to file, a symlink or a special file.
+                    // The file was deleted, or is a link-to file, a symlink or a special file.
                     Err(libc::ENOENT | libc::ESTALE) => {}
                     Err(_) => outcome.skipped += 1,
                 }
@@ -90,8 +90,8 @@ pub(super) fn inventory(set: &Set, kids: Kids) -> Result<BTreeSet<Gfid>, i32> {
     Ok(all)
 }
 
-/// Compares a file's replicas. If the one on `own` is corrupt, the others are made to blame it.
-/// Each server reports only its own replicas, so that each is reported once.
+/// Compares a file's replicas. If the replica on the brick `own` is corrupt, makes the others blame
+/// it. Each server reports only its own replicas, so that no replica is reported twice.
 fn is_corrupt(set: &Set, gfid: Gfid, own: usize) -> Result<bool, i32> {
     let held = set.lock_file(gfid)?;
     if !held.copies[0][own].as_ref().is_some_and(|copy| copy.iatt.is_file()) {

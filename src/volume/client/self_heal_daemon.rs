@@ -154,7 +154,7 @@ fn rounds(session: &Session, machine: &str, waiting: &Receiver<Order>) {
 struct Round {
     healed: u64,
     left: u64,
-    /// The part of `left` that another process was healing.
+    /// How many of the inodes counted in `left` were being healed by another process.
     busy: u64,
 }
 

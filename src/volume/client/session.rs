@@ -223,8 +223,8 @@ impl Session {
         self.links.lock().by_brick.values().for_each(|(_, c)| c.set_detail(on));
     }
 
-    /// Waits until all bricks are connected or the time is up. Returns true if every set has
-    /// quorum.
+    /// Waits until all bricks are connected or the time is up. Returns true if every replica set
+    /// has quorum.
     pub fn wait_ready(&self, patience: Duration) -> bool {
         let graph = self.files.graph();
         let is_complete = || graph.sets.iter().all(|set| set.wire.up() == set.shape.all());
@@ -309,7 +309,7 @@ pub(super) fn is_on(brick: &Brick, machine: &str) -> bool {
     brick.host == machine || hosts::server_name(&brick.host) == hosts::server_name(machine)
 }
 
-/// Waits until `holds` returns true or the time is up.
+/// Waits until the `holds` closure returns true or the time is up.
 fn until(patience: Duration, holds: impl Fn() -> bool) {
     let until = std::time::Instant::now() + patience;
     while !holds() && std::time::Instant::now() < until {

@@ -117,8 +117,8 @@ impl Teller {
         Telling { before: TRACE.replace(Some(Trace { teller: self.clone(), told })) }
     }
 
-    /// Returns a new request number, based on the time in microseconds so that clients do not
-    /// collide.
+    /// Returns a new request number. It is based on the time in microseconds, so that different
+    /// clients do not pick the same number.
     fn number(&self) -> u64 {
         let now = now();
         let last = self.last.fetch_max(now, Relaxed);

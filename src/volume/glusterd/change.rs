@@ -10,7 +10,7 @@ use uuid::Uuid;
 use crate::volume::definition::{Brick, Status, Volume};
 pub use crate::volume::handshake::DefragMode;
 
-/// The volume name with which options are set for the whole pool.
+/// The name that replaces the volume name when options are set for the whole pool.
 pub(crate) const POOL: &str = "all";
 
 /// A change to one volume, or to the pool's options.
@@ -44,7 +44,7 @@ pub enum Change {
     SetOptions(Vec<(String, String)>),
     /// Reset one option, or all options, to the default.
     Reset(Option<String>),
-    /// Raise the replica count by adding bricks to every set.
+    /// Raise the replica count by adding bricks to every replica set.
     AddReplicas {
         bricks: Vec<Brick>,
         replica: usize,
@@ -63,7 +63,7 @@ pub enum Change {
         old: Brick,
         new: Brick,
     },
-    /// Stop a brick (`new` is `None`), or bring it back and heal it.
+    /// Stop a brick if `new` is `None`. Otherwise start the brick again and heal it.
     ResetBrick {
         old: Brick,
         new: Option<Brick>,
@@ -229,7 +229,7 @@ fn with_free_slots(volume: &Volume, new: &[Brick]) -> Vec<Brick> {
     (first..).zip(new).map(|(slot, brick)| Brick { slot: Some(slot), ..brick.clone() }).collect()
 }
 
-/// Distributes the new bricks over the existing sets, in order.
+/// Distributes the new bricks over the existing replica sets, in order.
 fn add_replicas(volume: &mut Volume, new: &[Brick], replica: usize) {
     pin_slots(volume);
     let mut new = with_free_slots(volume, new).into_iter();

@@ -101,7 +101,7 @@ impl Manager {
     async fn commit_to_volume(self: &Arc<Self>, op: &Op) -> Result<(), String> {
         let old = self.state().volumes.get(&op.volume).cloned();
         let new = op.apply(old.as_ref());
-        // The rebalance process must be gone before the definition changes under it.
+        // The rebalance process must have exited before the definition changes.
         match &op.change {
             Change::Stop
             | Change::StopRebalance

@@ -224,7 +224,8 @@ fn free_port(place: &ServerPaths) -> io::Result<u16> {
 }
 
 /// Connects to a local port. Brick ports are in the kernel's range of source ports, so a plain
-/// connect can pick the same port, connect to itself and keep the brick from binding it.
+/// connect can pick the target port as its source. It would then connect to itself and keep the
+/// brick from binding the port.
 async fn probe(address: SocketAddr) -> io::Result<()> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
     socket.set_reuseaddr(true)?;

@@ -20,7 +20,8 @@ use crate::volume::xattr::VOLUME_ID;
 /// The name under which `getfattr` shows `VOLUME_ID`.
 const MARK: &str = "trusted.glusterfs.volume-id";
 
-/// Checks that a directory can become a brick. Creates it if only its last component is missing.
+/// Checks that a directory can become a brick. Creates the directory if it is missing but its
+/// parent exists.
 pub fn stage_new_brick(brick: &Brick, force: bool) -> Result<(), String> {
     let path = Path::new(&brick.path);
     if shares(path) {
@@ -108,7 +109,7 @@ pub fn volume_id(path: &Path) -> Option<Uuid> {
 }
 
 /// Counts the inodes in a brick's index that have pending changes for another brick. As in
-/// GlusterFS, inodes that are only dirty do not count.
+/// GlusterFS, inodes that are dirty but blame no brick are left out.
 pub fn heal_count(brick: &Brick) -> io::Result<usize> {
     let entries = match fs::read_dir(Path::new(&brick.path).join(".glusterfs/indices/xattrop")) {
         Err(e) if e.kind() == io::ErrorKind::NotFound => return Ok(0),
@@ -155,7 +156,7 @@ pub(super) fn describe(brick: &Brick) -> Option<Disk> {
 }
 
 /// Returns a file that is still stored on a brick, if there is one. Directories and link-to files
-/// do not count, because other bricks have their contents.
+/// are ignored, because other bricks have their contents.
 pub(super) fn remaining_file(brick: &Brick) -> io::Result<Option<PathBuf>> {
     let internal = Path::new(&brick.path).join(".glusterfs");
     let mut folders = vec![PathBuf::from(&brick.path)];
@@ -179,7 +180,8 @@ pub(super) fn remaining_file(brick: &Brick) -> io::Result<Option<PathBuf>> {
     Ok(None)
 }
 
-/// Copies a log to `NAME.TIME` and empties it. Its writer opened it in append mode and carries on.
+/// Copies a log to `NAME.TIME` and empties the original. The writer opened the log in append mode,
+/// so it can keep writing.
 pub(super) fn rotate_log(log: &Path) -> io::Result<()> {
     let seconds = crate::world::date::now() / 1_000_000;
     let mut rotated = fs::File::options()

@@ -18,7 +18,7 @@ pub(super) const SERVER: &str = "TERRARIUM_SERVER";
 /// The file in the store that has one `ALIAS SERVER` line for each name that the pool uses.
 pub(super) const ALIASES: &str = "aliases";
 
-/// Returns the address of a host name or numeric address. The error kind is `NotFound`.
+/// Returns the address of a host name or numeric address. Fails with `NotFound` if there is none.
 pub fn resolve(host: &str) -> io::Result<IpAddr> {
     let address = lookup(host).or_else(|| lookup(&stored_alias(host)?));
     address.ok_or_else(|| {
@@ -27,8 +27,9 @@ pub fn resolve(host: &str) -> io::Result<IpAddr> {
     })
 }
 
-/// Returns the name by which glusterd identifies a host: the fixed name of one of the world's
-/// servers, or else its address. A host that does not resolve is returned unchanged.
+/// Returns the name by which glusterd identifies a host. One of the world's servers is identified
+/// by its fixed name, and any other host by its address. A host name that does not resolve is
+/// returned unchanged.
 pub fn server_name(host: &str) -> String {
     let Ok(address) = resolve(host) else { return host.to_owned() };
     let machine = machines::all().find(|(_, own)| address == *own);
@@ -83,7 +84,8 @@ static CONTAINER_ADDRESS: LazyLock<Option<Ipv4Addr>> = LazyLock::new(|| {
     let init = std::fs::read("/proc/1/environ").unwrap_or_default();
     let in_container = std::env::var("container").is_ok_and(|kind| kind == "lxc")
         || init.split(|byte| *byte == 0).any(|entry| entry == b"container=lxc");
-    // The world itself may run in an LXC container of the host. Only its servers have a keeper.
+    // The whole world may run in an LXC container on the host. A process that can see the keeper's
+    // socket is on one of the world's servers, not in one of the world's containers.
     if !in_container || crate::world::wire::socket_path().exists() {
         return None;
     }

@@ -219,8 +219,8 @@ impl Manager {
         }
     }
 
-    /// Reconnects to a peer until it leaves the pool. A closed connection may only mean that its
-    /// route changed, so the peer counts as lost only when reconnecting fails.
+    /// Keeps reconnecting to a peer until the peer leaves the pool. A closed connection may only
+    /// mean that the route changed, so the peer is considered lost only when reconnecting fails.
     async fn keep_connected(self: &Arc<Self>, peer: &Peer) {
         loop {
             {
@@ -337,8 +337,8 @@ impl Manager {
     }
 }
 
-/// Returns a key that orders definitions from old to new. The hash breaks ties, so that all servers
-/// pick the same one of two definitions that were changed independently.
+/// Returns a key that orders definitions from old to new. If two definitions were changed
+/// independently and have the same version, the hash makes all servers pick the same one.
 fn recency(volume: &Volume) -> (u64, u64) {
     (volume.version, xxh64(&crate::world::wire::encode(volume), 0))
 }

@@ -16,9 +16,9 @@ use crate::volume::handshake::requests;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Peer {
     pub uuid: Uuid,
-    /// The peer's fixed name (`server2`) or, outside the world's servers, its address.
+    /// The peer's fixed name (`server2`), or its address if it is not one of the world's servers.
     pub hostname: String,
-    /// The names under which the peer was probed, in order. Empty if that was only `hostname`.
+    /// The names under which the peer was probed, in order. Empty if `hostname` is the only one.
     #[serde(default)]
     pub names: Vec<String>,
 }
@@ -170,7 +170,7 @@ pub struct Scrub {
     pub running: bool,
     pub files: u64,
     pub skipped: u64,
-    /// The time at which it finished, in seconds since the epoch; 0 if there has been no scrub.
+    /// The time at which the scrub finished, in seconds since the epoch; 0 if there has been none.
     pub finished: u64,
     pub seconds: u64,
     /// The GFID, brick path and file path of each corrupt copy.

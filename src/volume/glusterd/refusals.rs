@@ -122,7 +122,7 @@ fn check_bitrot(volume: &Volume, options: &[(String, String)]) -> Result<(), Str
     )?;
     if sets("features.bitrot", "on") {
         refuse_if(is_enabled, "Bitrot is already enabled")?;
-        // The scrub compares copies instead of checking signatures, so it needs two of them.
+        // The scrub compares copies instead of checking signatures, so it needs two copies.
         let copies = volume.replica - volume.arbiter;
         return refuse_if(copies < 2, Message::new("gluster-bitrot-needs-copies"));
     }

@@ -69,8 +69,8 @@ impl Manager {
         Ok(result)
     }
 
-    /// Scrubs each volume one period after its last scrub or, if it has had none, one period after
-    /// glusterd started.
+    /// Scrubs each volume one period after its last scrub. A volume's first scrub is due one period
+    /// after glusterd started.
     pub(super) fn schedule_scrubs(self: &Arc<Self>) {
         let (manager, started) = (self.clone(), now());
         tokio::spawn(async move {

@@ -41,11 +41,11 @@ pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// How long a starting glusterd waits for its peers before it serves commands.
 const PEER_WAIT: Duration = Duration::from_secs(1);
-/// The same after a migration, when the peers have to be started first.
+/// How long glusterd waits for its peers after a store migration, when they must be started first.
 const MIGRATED_PEER_WAIT: Duration = Duration::from_secs(10);
 
-/// The machines that are reached through the link switch. Each change is sent to `changed`, so that
-/// the connection is reopened.
+/// The machines that are reached through the link switch. When a route changes, the machine's name
+/// is sent to `changed`, so that the connection is reopened.
 #[derive(Clone)]
 struct Routes {
     by_machine: Arc<Mutex<HashMap<String, SocketAddr>>>,
@@ -211,7 +211,8 @@ impl Manager {
     }
 
     /// Adopts running processes, starts missing ones and connects to the peers. When a saved world
-    /// is reopened, a missing brick was already dead, so it stays dead.
+    /// is reopened, a missing brick is not started, because it was already dead when the world was
+    /// saved.
     async fn start_up(self: &Arc<Self>) {
         let (name, uuid) = (&self.place.name, self.uuid());
         self.log('I', &format!("Started running glusterd version 10.3 on {name} ({uuid})"));

@@ -15,7 +15,7 @@ use crate::world;
 
 /// The environment variable that overrides the name of the current server.
 pub const SERVER: &str = hosts::SERVER;
-/// This file is in the store from a migration until glusterd has started its bricks and peers.
+/// A store migration creates this file. It remains until glusterd has started its bricks and peers.
 pub(super) const MIGRATION_MARKER: &str = "migration-pending";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,8 +51,8 @@ impl ServerPaths {
         self.run.join("glusterd.pid")
     }
 
-    /// Returns true if glusterd has run here before. If it then does not answer, the user stopped
-    /// it, and it must not be started implicitly.
+    /// Returns true if glusterd has run here before. If such a glusterd does not answer, the user
+    /// has stopped it, so it must not be started implicitly.
     pub fn was_started(&self) -> bool {
         self.state.join("glusterd.json").exists() && !self.state.join(MIGRATION_MARKER).exists()
     }

@@ -40,8 +40,8 @@ pub fn open(dir: &Path) -> io::Result<State> {
     let is_unused = |state: &State| state.peers.is_empty() && state.volumes.is_empty();
     let state = match (current, has_version1(dir)) {
         (Some(state), false) => return Ok(state),
-        // Version 2 ignored a version 1 store and began an empty one beside it. If the user has
-        // built a new pool since then, that pool stays, and the old files are kept.
+        // Version 2 ignored a version 1 store and created an empty store beside it. If the user has
+        // built a new pool since then, keep using that pool and set the old files aside.
         (Some(state), true) if !is_unused(&state) => {
             let folder = version1::set_aside(dir).map_err(|e| with_path(dir, &e))?;
             eprintln!("{}", Message::new("gluster-store-set-aside").with("path", folder.display()));

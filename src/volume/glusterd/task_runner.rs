@@ -13,7 +13,7 @@ use super::task::Task;
 use crate::volume::definition::{Brick, Status, Volume};
 use crate::volume::handshake::{Defrag, DefragMode, DefragState};
 
-/// How long the final report of a process may arrive after the process has exited.
+/// How long glusterd waits for a process's final report after the process has exited.
 const FINAL_REPORT_WAIT: Duration = Duration::from_secs(1);
 /// The number of times that the process may die before the task counts as failed.
 const ATTEMPTS: usize = 20;

@@ -167,8 +167,8 @@ impl Manager {
     }
 }
 
-/// Returns the canonical form of a change: options have their full keys, and an `add-brick` that
-/// repeats the volume's replica count adds whole sets.
+/// Returns the canonical form of a change. Options get their full keys. An `add-brick` that gives
+/// the volume's current replica count is treated as adding whole replica sets.
 fn normalized(change: Change, volume: &Volume) -> Change {
     let full = |key: String| options::row(&key).map_or(key, |row| row.key.to_owned());
     match change {

@@ -26,8 +26,8 @@ pub(crate) struct Translator {
     pub below: Vec<String>,
 }
 
-/// Returns the name and text of each volfile: for mounts, the self-heal daemon, rebalance and each
-/// brick.
+/// Returns the name and text of each volfile: those for mounts, the self-heal daemon, rebalance and
+/// each brick.
 pub(crate) fn all(volume: &Volume) -> Vec<(String, String)> {
     let name = &volume.name;
     let mut files = vec![
@@ -243,7 +243,7 @@ impl<'a> Stack<'a> {
     }
 
     /// Adds a client translator for each brick and, if the volume is replicated, an AFR translator
-    /// for each set. Returns the names of the top layer.
+    /// for each replica set. Returns the names of the top layer.
     fn sets(&mut self, trusted: bool, heals: &[(&str, String)]) -> Vec<String> {
         let volume = self.volume;
         let clients: Vec<String> =

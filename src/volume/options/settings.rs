@@ -21,12 +21,12 @@ pub enum Quorum {
 /// How self-heal picks the source when a file is in split-brain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FavoriteChild {
-    /// It does not pick; the user must.
+    /// Self-heal does not pick a source; the user must.
     None,
     Size,
     Ctime,
     Mtime,
-    /// The copy whose size and mtime more than half of the bricks share.
+    /// The copy whose size and mtime are shared by more than half of the bricks.
     Majority,
 }
 
@@ -43,7 +43,7 @@ pub struct Settings {
     pub data_self_heal: bool,
     pub metadata_self_heal: bool,
     pub entry_self_heal: bool,
-    /// Whether a quorum of a set's bricks heals while another brick is down.
+    /// Whether self-heal runs while a brick is down, provided that the replica set has quorum.
     pub heal_majority: bool,
     pub eager_lock: bool,
     pub min_free_disk: MinFree,
@@ -77,7 +77,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Parses a volume's options. A value that does not parse counts as the default.
+    /// Parses a volume's options. An invalid value is replaced by the default.
     pub fn of(volume: &Volume) -> Self {
         let text = |key: &'static str| value(volume, key);
         let on = |key: &'static str| is_on(volume, key);

@@ -18,7 +18,7 @@ pub(crate) struct Row {
     pub is_supported: bool,
     /// The translator that the option belongs to: `protocol/client`.
     pub translator: &'static str,
-    /// Column 5 of the table.
+    /// Column 5 of the table, which gives the option's name in its translator.
     name: &'static str,
     /// True if `volume get` shows the default without `(DEFAULT)`.
     pub hides_default_mark: bool,

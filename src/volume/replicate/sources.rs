@@ -4,7 +4,8 @@ use super::{Kids, Shape};
 use crate::volume::rpc::Inode;
 use crate::volume::xattr::{Kind, Pending};
 
-/// The pending counters of all replicas of one inode. `of[i][j]` is what replica `i` blames on `j`.
+/// The pending counters of all replicas of one inode. `of[i][j]` holds the counters with which
+/// replica `i` blames replica `j`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Blames {
     of: Vec<Vec<Pending>>,
@@ -92,15 +93,17 @@ impl Blames {
         candidates.count() > 1 && candidates.iter().all(accused)
     }
 
-    /// Returns the bricks that cannot be a source for this kind of change: arbiters, for data.
+    /// Returns the bricks that cannot be a source for this kind of change. Only data has any: the
+    /// arbiters.
     pub(crate) fn ineligible(&self, kind: Kind) -> Kids {
         if kind == Kind::Data { self.arbiters } else { Kids::NONE }
     }
 
     /// Returns true if the replicas that answered can be trusted to include the latest version.
     ///
-    /// They must form a quorum. A brick that lacks the inode counts only if it is blamed for it.
-    /// Otherwise it may be a new, empty brick, or the inode may have been deleted.
+    /// They must form a quorum. A brick that lacks the inode counts towards the quorum only if it
+    /// is blamed for missing the inode. Otherwise the brick may be new and empty, or the inode may
+    /// have been deleted.
     pub(crate) fn has_quorum(&self, shape: &Shape, absent: Kids) -> bool {
         let blamed =
             self.accused(Kind::Data) | self.accused(Kind::Metadata) | self.accused(Kind::Entry);

@@ -64,7 +64,7 @@ pub enum Fop {
         name: Blob,
         time: Time,
     },
-    /// Removes a name other than a directory. Returns `Reply::Changed` for the parent.
+    /// Removes a name that is not a directory. Returns `Reply::Changed` for the parent.
     Unlink {
         parent: Gfid,
         name: Blob,
@@ -142,10 +142,11 @@ pub enum Fop {
     /// Moves an entry that self-heal must remove to `.glusterfs-anonymous-inode-<volume-id>`.
     /// Returns `Reply::Done`.
     Park { parent: Gfid, name: Blob },
-    /// Precedes `Hello` with the client's host name and address, for `auth.allow`, and the version
-    /// of its volume definition. Returns `Reply::Done`.
+    /// Sent before `Hello`. Reports the client's host name and address (for `auth.allow`) and the
+    /// version of its volume definition. Returns `Reply::Done`.
     Client { names: Vec<String>, version: u64 },
-    /// Fails with EAGAIN unless the client holds the lease, which stops the rest of the request.
+    /// Fails with EAGAIN unless the client holds the lease. The failure stops the rest of the
+    /// request.
     CheckLease,
     /// Gives up a recalled lease. Returns `Reply::Done`.
     ReturnLease,

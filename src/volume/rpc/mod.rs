@@ -291,7 +291,7 @@ pub enum Domain {
     Entry,
     /// The right to heal one inode, so that two healers do not work on it at once.
     Heal,
-    /// Where names belong. Creating a name locks that name on its hashed subvolume, and changing a
-    /// layout locks all names on all subvolumes.
+    /// The placement of names. Creating a name locks that name on its hashed subvolume, and
+    /// changing a layout locks all names on all subvolumes.
     Layout,
 }

@@ -36,8 +36,9 @@ pub(super) fn with_inherited(node: &Node, place: &DiskPath) -> Node {
     node
 }
 
-/// Returns the mode and access ACL of a file created with `mode` under the ACL `default`. The ACL
-/// is `None` if the mode alone expresses it. Returns `None` if `default` is malformed.
+/// Returns the mode and access ACL of a file created with `mode` under the ACL `default`. The
+/// access ACL is `None` if the mode alone expresses the permissions. The whole result is `None` if
+/// `default` is malformed.
 fn inherit(default: &[u8], mode: u32) -> Option<(u32, Option<Vec<u8>>)> {
     let (version, entries) = default.split_first_chunk::<4>()?;
     if u32::from_le_bytes(*version) != 2 || entries.len() % 8 != 0 {

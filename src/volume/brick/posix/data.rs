@@ -12,8 +12,8 @@ use crate::volume::gfid::Gfid;
 use crate::volume::rpc::{Blob, Iatt};
 use crate::volume::xattr::Time;
 
-/// Writeback starts at once for writes of at least this size. They usually belong to a stream, and
-/// the final fsync then has little left to do.
+/// Writeback starts at once for writes of at least this size. Such writes usually belong to a
+/// stream, and early writeback leaves little for the final fsync to do.
 const LARGE: usize = 512 << 10;
 
 impl Store {

@@ -240,7 +240,7 @@ impl Store {
             Ok(stat) if self.gfid_at(&new, &stat) == Some(gfid) => {}
             Ok(_) => return Err(Errno::EEXIST),
             Err(_) => {
-                // The handle is not counted, so `st_nlink` is the number of names after this link.
+                // `st_nlink` includes the handle, so it equals the number of names after this link.
                 let (limit, links) = (self.max_links.load(Relaxed), old.stat()?.st_nlink);
                 if limit > 0 && links as u128 > u128::from(limit) {
                     return Err(Errno::EMLINK);
@@ -254,8 +254,8 @@ impl Store {
         self.describe(&new, &new.stat()?, gfid)
     }
 
-    /// Removes one name of a file. Returns the file's gfid if that was its last name, and the
-    /// parent's attributes. `keep` means that a client may have the file open.
+    /// Removes one name of a file. Returns the parent's attributes and, if that was the last name,
+    /// the file's gfid. `keep` means that a client may have the file open.
     pub fn unlink(
         &self,
         parent: Gfid,
@@ -305,7 +305,8 @@ impl Store {
         Ok(())
     }
 
-    /// Removes the handle of a file with no names left, or hides it if the file may be open.
+    /// Removes the handle of a file with no names left. If the file may still be open, hides the
+    /// handle instead.
     fn drop_handle(&self, gfid: Gfid, keep: bool) -> Result<()> {
         let handle = self.handle(gfid);
         self.forget_index(gfid);

@@ -30,7 +30,7 @@ const RECORD: usize = 128;
 const RECORDS: usize = 512;
 const OLD_VOLUME_ID: &str = "trusted.glusterfs.volume-id";
 
-/// Marks a directory as an empty replica that must be healed from the rest of its set.
+/// Marks a directory as an empty replica that must be healed from the rest of its replica set.
 ///
 /// Call it before the brick first starts. The root then blames its own brick, `client_name`, so
 /// no client trusts it and the self-heal daemon fills it.
@@ -46,7 +46,7 @@ impl Store {
     pub(super) fn check_format(&self) -> io::Result<bool> {
         let path = self.root.join(FORMAT_FILE);
         let failed = |error: FileError| io::Error::other(error.to_string());
-        // A directory without the search permission is from an earlier release.
+        // Only an earlier release creates `.glusterfs` without the search permission.
         let text = match read_limited(&path, 64) {
             Err(_) if path.symlink_metadata().is_err() => return Ok(false),
             other => String::from_utf8_lossy(&other.map_err(failed)?).into_owned(),
@@ -86,8 +86,8 @@ impl Store {
         self.replay_under_way()
     }
 
-    /// Removes what only version 1 used. The root's volume id goes last, so that an interrupted
-    /// removal is resumed.
+    /// Removes the data that only version 1 used. The root's volume id is removed last, so that an
+    /// interrupted removal is detected and resumed.
     pub(super) fn remove_old_attributes(&self) -> Result<()> {
         allow(self.below(UNDER_WAY).unlink(), Errno::ENOENT)?;
         let root = self.root_place();

@@ -41,7 +41,7 @@ impl Store {
         self.index_settle(op.gfid, &place, &sums)
     }
 
-    /// Removes an inode from each index for which all its counters are zero.
+    /// Removes an inode from an index once all the counters that the index tracks are zero.
     fn index_settle(&self, gfid: Gfid, place: &DiskPath, sums: &[(String, Pending)]) -> Result<()> {
         let zero = |dirty: bool| {
             let mut some = sums.iter().filter(|(k, _)| (k == xattr::DIRTY) == dirty).peekable();
@@ -71,7 +71,8 @@ impl Store {
         if self.blames(&self.root_place()) { self.index_add(XATTROP, Gfid::ROOT) } else { Ok(()) }
     }
 
-    /// Removes all blame of a brick that has left the replica set, since it will never be healed.
+    /// Removes all blame against a brick that has left the replica set, because that brick will
+    /// never be healed.
     pub(in crate::volume::brick) fn forgive(&self, client_name: &str) -> Result<()> {
         let key = format!("{}{client_name}", xattr::AFR);
         for gfid in self.index(false)? {

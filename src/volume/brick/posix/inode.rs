@@ -227,7 +227,7 @@ impl Store {
         }
     }
 
-    /// Returns the gfids that start with `prefix` and have a name, except those of directories.
+    /// Returns the gfids that start with `prefix`, omitting directories and files without a name.
     pub(in crate::volume::brick) fn inventory(&self, prefix: u8) -> Result<Vec<Gfid>> {
         let top = format!("{PRIVATE}/{prefix:02x}");
         let dirs = match self.list(&self.below(&top)) {

@@ -63,7 +63,7 @@ pub struct Store {
     /// The base file of each index.
     bases: Mutex<HashMap<&'static str, String>>,
     blaming: AtomicI64,
-    /// An arbiter stores names and metadata only, so all its files are empty.
+    /// True if the brick is an arbiter, which stores only names and metadata. Its files are empty.
     arbiter: AtomicBool,
     /// `storage.max-hardlinks`, or 0 for no limit.
     max_links: AtomicU64,

@@ -311,7 +311,8 @@ impl Store {
     }
 }
 
-/// A directory's handle is a symlink with one link. A symlink's handle is a second link to it.
+/// Returns true for a directory's handle, which is a symlink with a link count of one. The handle
+/// of a user's symlink is a second hard link to that symlink.
 fn is_dir_handle(stat: &FileStat) -> bool {
     stat.st_mode & libc::S_IFMT == libc::S_IFLNK && stat.st_nlink == 1
 }

@@ -46,7 +46,8 @@ pub(super) struct Quota {
 struct Usage {
     /// The last measured usage plus all bytes written since, which overestimates overwrites.
     bytes: u64,
-    /// When the next measurement is due. Measuring walks the disk, so a large one waits longer.
+    /// When the next measurement is due. Measuring walks the disk, so a large disk is measured less
+    /// often.
     due: Instant,
 }
 

@@ -1,10 +1,10 @@
 //! Caches the entries, attributes and small files of busy directories while the client holds the
 //! lease (`performance.stat-prefetch` and `performance.quick-read`).
 //!
-//! A directory is cached as a whole, once it has been listed or has had enough lookups to pay for
-//! a listing. The client's own changes update the cache, and no other client can change anything
-//! before the lease ends, which empties the cache. Directories also expire after about a second,
-//! so that changes made directly on a brick become visible.
+//! A directory is cached as a whole, once it has been listed or has had enough lookups to justify
+//! the cost of a listing. The client's own changes update the cache. No other client can change
+//! anything while the lease lasts, and the cache is emptied when the lease ends. Directories also
+//! expire after about a second, so that changes made directly on a brick become visible.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
@@ -17,8 +17,8 @@ use crate::volume::gfid::Gfid;
 use crate::volume::rpc::{Entry, Fop, Inode, Reply};
 use crate::volume::xattr::{self, Time};
 
-/// A directory is prefetched after this many lookups, or one per `BYTES_PER_MISS` of its size if
-/// that is more.
+/// The minimum number of lookups before a directory is prefetched. A large directory needs more:
+/// one lookup for every `BYTES_PER_MISS` bytes of its size.
 const MISSES: u64 = 8;
 const BYTES_PER_MISS: u64 = 8 << 10;
 /// A listing with fewer entries is not worth caching.
@@ -27,14 +27,14 @@ const MIN_LISTING: usize = 16;
 const MAX_INODES: usize = 250_000;
 /// The largest file whose data is prefetched.
 const SMALL_FILE: u32 = 64 << 10;
-/// The most file data that is prefetched for one directory, and that is cached at a time.
+/// The limit on file data. It applies both to one directory's prefetch and to the whole cache.
 const MAX_DATA: u64 = 32 << 20;
 /// The number of files per prefetch request.
 const BATCH: usize = 64;
 
 #[derive(Default)]
 pub(super) struct Cache {
-    /// The numbers of changes that have started and that have ended.
+    /// `started` and `ended` count the changes that have started and ended.
     started: AtomicU64,
     ended: AtomicU64,
     state: Mutex<State>,
@@ -200,14 +200,15 @@ impl Fill<'_> {
             .then_some(state)
     }
 
-    /// Caches an inode if `dir`, its parent or itself, is cached.
+    /// Caches an inode if the directory `dir` is cached. `dir` is the inode's parent or the inode
+    /// itself.
     pub fn inode(&self, dir: Gfid, inode: &Inode) {
         if let Some(mut state) = self.state().filter(|state| state.dirs.contains_key(&dir)) {
             state.insert(dir, inode);
         }
     }
 
-    /// Caches a directory. A short listing is cached only if the directory `is_busy`.
+    /// Caches a directory. A short listing is cached only if `is_busy` is true.
     pub fn listing(&self, gfid: Gfid, entries: &[Entry], is_busy: bool) {
         let Some(mut state) = self.state() else { return };
         let now = millis(self.set.wire.now());

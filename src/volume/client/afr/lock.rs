@@ -1,7 +1,8 @@
 //! Locks, which make all replicas see conflicting changes in the same order.
 //!
-//! A change locks its inode or directory entry on every brick that is up, and unlocks afterwards.
-//! A brick grants a lock to the whole client, so threads of one client exclude each other here.
+//! A change locks its inode or directory entry on every brick that is up, and unlocks afterwards. A
+//! brick grants a lock to the whole client, so this module also makes the threads of one client
+//! exclude each other.
 
 use std::time::Duration;
 
@@ -54,7 +55,7 @@ impl Held<'_> {
     }
 
     /// Sends the same fops to these bricks, over the connections that hold the locks. Returns one
-    /// item per brick of the set.
+    /// item per brick of the replica set.
     pub fn ask(&self, kids: Kids, fops: &[Fop], payload: &bytes::Bytes) -> Vec<Option<Answer>> {
         let calls = self.calls(kids, fops);
         let asked: Vec<usize> = calls.iter().map(|call| call.kid).collect();
@@ -101,7 +102,7 @@ impl Set {
     /// in a fixed order, so that two clients cannot deadlock.
     ///
     /// # Errors
-    /// ENOTCONN without quorum, or ESTALE if a new volume definition has replaced this set.
+    /// ENOTCONN without quorum, or ESTALE if a new volume definition has replaced this replica set.
     pub fn lock(&self, locks: Vec<Lock>) -> Result<Held<'_>, i32> {
         let mut held = self.reserve(locks);
         self.take(&mut held);

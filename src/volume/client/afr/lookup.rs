@@ -63,8 +63,8 @@ impl Set {
         self.combine(&present(&copies), absent(&copies))
     }
 
-    /// Looks up each component of the path of an inode that most replicas lack. That removes the
-    /// inode if it was deleted, and creates it on new bricks if it was not.
+    /// Looks up each component of an inode's path when most replicas lack the inode. The lookups
+    /// remove the inode if it was deleted, and otherwise create it on new bricks.
     fn look_up_path(&self, gfid: Gfid) {
         let Some(path) = self.path_of(gfid) else { return };
         let mut names = path.split(|byte| *byte == b'/').filter(|name| !name.is_empty());
@@ -92,7 +92,7 @@ impl Set {
     }
 
     /// Sends these bricks a fop that returns an inode. The result has one item per brick of the
-    /// set.
+    /// replica set.
     pub fn ask_inode(&self, kids: Kids, fop: &Fop) -> Vec<Result<Inode, i32>> {
         let mut copies = vec![Err(libc::ENOTCONN); self.shape.count()];
         for (kid, answer) in self.wire.ask(kids, std::slice::from_ref(fop)) {
@@ -105,8 +105,8 @@ impl Set {
         copies
     }
 
-    /// Returns the inode under a name if all replicas agree on its gfid and type, even if its
-    /// metadata is in split-brain.
+    /// Returns the inode that a name refers to if all replicas agree on its gfid and type, even if
+    /// its metadata is in split-brain.
     pub fn identity(&self, parent: Gfid, name: &Bytes) -> Option<Inode> {
         let copies = self.ask_name(self.ready().ok()?, parent, name);
         let mut there = copies.iter().filter_map(|copy| copy.as_ref().ok());
@@ -220,7 +220,8 @@ impl Set {
         let gfid = of(has).next().ok_or(libc::ENOENT)?.gfid;
         let good = self.readable_or_chosen(&blames, gfid, Kind::Metadata)?;
         let mut inode = of(good).next().ok_or(libc::EIO)?.clone();
-        // An interrupted migration may have updated only some replicas. Report it if any did.
+        // An interrupted migration may have updated only some replicas. Report the migration if any
+        // replica shows it.
         inode.linkto = of(good).find_map(|copy| copy.linkto.clone());
         inode.migration = of(good).find_map(|copy| copy.migration.clone());
         inode.blame = of(has).flat_map(|copy| copy.blame.clone()).collect();
@@ -262,8 +263,8 @@ impl Set {
         Ok((self.judge(&present(&copies), has | absent(&copies))?, copies))
     }
 
-    /// Picks the replica to read: the local one, or else one chosen by the gfid. An arbiter is
-    /// picked only if there is no other.
+    /// Picks the replica to read. The local replica is preferred; without one, the gfid selects a
+    /// replica. An arbiter is picked only if no other replica is available.
     pub(super) fn preferred(&self, gfid: Gfid, among: Kids) -> Option<usize> {
         let with_data = among - self.shape.arbiters;
         let among = if with_data.is_empty() { among } else { with_data };
@@ -271,8 +272,8 @@ impl Set {
         self.near.filter(|near| among.has(*near)).or_else(by_gfid)
     }
 
-    /// Returns the set's disk usage: the size of its smallest data brick, and the free space of its
-    /// fullest.
+    /// Returns the replica set's disk usage: the size of its smallest data brick, and the free
+    /// space of its fullest data brick.
     pub fn disk_usage(&self) -> Result<DiskUsage, i32> {
         let answers = self.wire.ask(self.ready()? - self.shape.arbiters, &[Fop::Statfs]);
         let usages = answers.iter().filter_map(|(_, answer)| match answer.last() {

@@ -41,7 +41,7 @@ pub struct Set {
     pub(crate) tuning: Tuning,
     locks: Locks,
     cache: Cache,
-    /// True once a new volume definition has replaced this set.
+    /// True once a new volume definition has replaced this replica set.
     retired: AtomicBool,
     /// The replica to read for each file in split-brain that the user is inspecting.
     choices: Mutex<HashMap<Gfid, usize>>,

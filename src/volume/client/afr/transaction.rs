@@ -68,7 +68,7 @@ impl Set {
         self.change_names(parent, name, &fop)?.inode()
     }
 
-    /// Removes a name other than a directory. `keep` means that this client has the file open.
+    /// Removes a name that is not a directory. `keep` means that this client has the file open.
     pub fn unlink(&self, parent: Gfid, name: &Bytes, keep: bool) -> Result<(), i32> {
         let fop = Fop::Unlink { parent, name: name.clone(), keep, time: self.wire.now() };
         self.change_names(parent, name, &fop).map(drop)
@@ -89,8 +89,8 @@ impl Set {
         self.change(locks, Kind::Entry, fop, &Bytes::new())
     }
 
-    /// Locks an inode. Fails with ENOENT if it is not on this set, or with ESTALE if it is a
-    /// link-to file or is being migrated.
+    /// Locks an inode. Fails with ENOENT if it is not on this replica set, or with ESTALE if it is
+    /// a link-to file or is being migrated.
     pub(crate) fn lock_file(&self, gfid: Gfid) -> Result<Held<'_>, i32> {
         let held = self.lock(vec![lock::inode(gfid)])?;
         let copies: Vec<_> = held.copies[0].iter().map(Option::as_ref).collect();
@@ -123,7 +123,7 @@ impl Set {
         fop: &Fop,
         payload: &Bytes,
     ) -> Option<Result<Applied, i32>> {
-        // A traced request takes the long way, so that the user sees locking as a separate step.
+        // A traced request uses separate round trips, so that the user sees the locking step.
         if !self.tuning.eager_lock || trace::id().is_some() || self.is_retired() {
             return None;
         }
@@ -168,7 +168,8 @@ impl Set {
             let blames: Blames = self.judge(&copies, held.kids())?;
             good = good
                 & match kind {
-                    // If all replicas are blamed, their entries will be merged, so any will do.
+                    // If all replicas are blamed, their entries will be merged, so any replica will
+                    // do.
                     Kind::Entry if blames.sources(kind).is_empty() => blames.present(),
                     Kind::Entry => blames.sources(kind),
                     Kind::Data | Kind::Metadata => blames.readable(kind)?,
@@ -249,7 +250,7 @@ impl Set {
                         held.gfids().map(|gfid| Fop::Xattrop(replicate::before(gfid, kind)));
                     held.ask(on, &dirty.collect::<Vec<_>>(), &Bytes::new());
                 }
-                // Report a full disk as such, even though some replicas had space.
+                // Report ENOSPC if a disk was full, even though some replicas had space.
                 let is_full = |answer: &Answer| answer.outcome() == Err(libc::ENOSPC);
                 Err(if answers.iter().flatten().any(is_full) {
                     libc::ENOSPC
@@ -260,8 +261,8 @@ impl Set {
         }
     }
 
-    /// Makes the replicas in `on` blame the others. Returns those that recorded the blame, or
-    /// ENOTCONN if they are not a quorum with a good replica.
+    /// Makes the replicas in `on` blame the others, and returns the replicas that recorded the
+    /// blame. Fails with ENOTCONN unless those replicas form a quorum and include a good replica.
     fn accuse(
         &self,
         held: &Held,

@@ -1,4 +1,4 @@
-//! Operations on directories, which exist on every set.
+//! Operations on directories, which exist on every replica set.
 
 use bytes::Bytes;
 
@@ -7,18 +7,18 @@ use crate::volume::gfid::Gfid;
 use crate::volume::rpc::{Change, Fop, Iatt, Inode, Node};
 use crate::volume::xattr::{DHT, MDS};
 
-/// A directory's attributes, combined from all sets.
+/// A directory's attributes, combined from all replica sets.
 pub(super) struct Merged {
     pub inode: Inode,
-    /// Whether some set lacks the directory.
+    /// Whether some replica set lacks the directory.
     pub is_missing: bool,
-    /// Whether the sets disagree on its mode or owner.
+    /// Whether the replica sets disagree on its mode or owner.
     pub is_uneven: bool,
 }
 
-/// Combines a directory found on the set `place` with its copies on the other sets. Each set sees
-/// only the changes of its own entries, so the latest timestamps win, as do the mode and owner of
-/// the latest change.
+/// Combines a directory found on the replica set `place` with its copies on the other replica sets.
+/// Each copy sees only the changes to its own entries, so the result has the latest timestamps. The
+/// mode and owner come from the copy that changed last.
 pub(super) fn merged(graph: &Graph, place: usize, inode: Inode) -> Merged {
     let mut merged = Merged { inode, is_missing: false, is_uneven: false };
     let access = |iatt: &Iatt| (iatt.mode, iatt.uid, iatt.gid);
@@ -38,7 +38,8 @@ pub(super) fn merged(graph: &Graph, place: usize, inode: Inode) -> Merged {
     merged
 }
 
-/// Copies a directory's latest mode, owner and extended attributes to the sets that missed them.
+/// Copies a directory's latest mode, owner and extended attributes to the replica sets that missed
+/// them.
 pub(super) fn level(graph: &Graph, dir: Gfid) -> Result<(), i32> {
     let seen: Vec<Option<Iatt>> =
         graph.sets.iter().map(|set| set.stat(dir).ok().map(|f| f.iatt)).collect();
@@ -68,7 +69,8 @@ pub(super) fn level(graph: &Graph, dir: Gfid) -> Result<(), i32> {
 }
 
 impl Files {
-    /// Creates a directory on its hashed set, and then on all others, each with its hash range.
+    /// Creates a directory on its hashed replica set, and then on all others, each with its hash
+    /// range.
     pub(super) fn make_dir(
         &self,
         graph: &Graph,
@@ -92,7 +94,7 @@ impl Files {
         let made = graph.sets[hashed].make(dir, name, node_for(hashed))?;
         for set in (0..graph.sets.len()).filter(|set| *set != hashed) {
             match graph.sets[set].make(dir, name, node_for(set)) {
-                // A later lookup creates the directory on a set that misses it now.
+                // If a replica set misses the directory now, a later lookup creates it there.
                 Ok(_) | Err(libc::EEXIST | libc::ENOTCONN | libc::ENOENT | libc::ESTALE) => {}
                 Err(errno) => return Err(errno),
             }
@@ -100,10 +102,10 @@ impl Files {
         Ok(made)
     }
 
-    /// Removes an empty directory from all sets, its hashed set last.
+    /// Removes an empty directory from all replica sets, its hashed set last.
     ///
     /// # Errors
-    /// ENOTEMPTY, or ENOTCONN unless all sets have quorum.
+    /// ENOTEMPTY, or ENOTCONN unless all replica sets have quorum.
     pub fn rmdir(&self, dir: Gfid, name: &Bytes) -> Result<(), i32> {
         self.retrying(|graph| {
             graph.sets.iter().try_for_each(|set| set.ready().map(drop))?;
@@ -115,7 +117,7 @@ impl Files {
                 };
                 graph.sets[set].change_names(dir, name, &fop).map(drop)
             };
-            // Even a single set may hold link-to files from before the volume was shrunk.
+            // Even a single replica set may hold link-to files from before the volume was shrunk.
             if graph.sets.len() == 1 {
                 match remove(0) {
                     Err(libc::ENOTEMPTY) => {}
@@ -139,8 +141,8 @@ impl Files {
         if self.list(graph, dir, true)?.is_empty() { Ok(()) } else { Err(libc::ENOTEMPTY) }
     }
 
-    /// Renames the directory `moved` on every set by calling `rename_on`, starting with the set
-    /// `first`. `replaced` is the directory that has the new name, if any.
+    /// Renames the directory `moved` on every set by calling `rename_on`, starting with the replica
+    /// set `first`. `replaced` is the directory that has the new name, if any.
     pub(super) fn rename_dir(
         &self,
         graph: &Graph,

@@ -1,7 +1,7 @@
-//! Creates, links, removes and renames directory entries across sets.
+//! Creates, links, removes and renames directory entries across replica sets.
 //!
-//! Removing, linking or renaming a file holds its inode lock, which keeps a rebalance worker from
-//! migrating it meanwhile.
+//! The client holds a file's inode lock while it removes, links or renames the file. The lock keeps
+//! a rebalance worker from migrating the file meanwhile.
 
 use bytes::Bytes;
 
@@ -27,7 +27,7 @@ struct Claim<'a> {
 }
 
 impl Files {
-    /// Locks a name, and searches all sets for it.
+    /// Locks a name, and searches all replica sets for it.
     fn claim<'a>(&self, graph: &'a Graph, (dir, name): Name) -> Result<Claim<'a>, i32> {
         let layout = self.routing(graph, dir)?;
         let hashed = layout.find(hash::of_name(name)).ok_or(libc::ENOTCONN)?;
@@ -39,7 +39,7 @@ impl Files {
         Ok(Claim { hashed, existing, _held: held })
     }
 
-    /// Locks a name that must not exist, and removes any stale link-to file that has it.
+    /// Locks a name that must not exist, and removes any stale link-to file with that name.
     fn claim_new<'a>(&self, graph: &'a Graph, (dir, name): Name) -> Result<Claim<'a>, i32> {
         let claim = self.claim(graph, (dir, name))?;
         if claim.existing.is_some() {
@@ -56,7 +56,7 @@ impl Files {
     /// Creates a file, directory, symlink or special file.
     ///
     /// # Errors
-    /// EEXIST, or ENOTCONN if the name's hashed set is down.
+    /// EEXIST, or ENOTCONN if the name's hashed replica set is down.
     pub fn make(&self, dir: Gfid, name: &Bytes, node: Node) -> Result<Inode, i32> {
         self.retrying(|graph| {
             if graph.sets.len() == 1 {
@@ -117,7 +117,7 @@ impl Files {
         })
     }
 
-    /// Removes a name other than a directory. `keep` means that this client has the file open.
+    /// Removes a name that is not a directory. `keep` means that this client has the file open.
     pub fn unlink(&self, dir: Gfid, name: &Bytes, keep: bool) -> Result<(), i32> {
         self.retrying(|graph| {
             if let [set] = &graph.sets[..] {
@@ -136,7 +136,7 @@ impl Files {
         })
     }
 
-    /// Like `claim`, but continues without the lock if the hashed set is down.
+    /// Like `claim`, but continues without the lock if the hashed replica set is down.
     fn claim_existing<'a>(&self, graph: &'a Graph, (dir, name): Name) -> Result<Claim<'a>, i32> {
         match self.claim(graph, (dir, name)) {
             Err(libc::ENOTCONN) => {
@@ -147,8 +147,8 @@ impl Files {
         }
     }
 
-    /// Renames an entry. Data never moves: if the new name hashes to another set, that set gets a
-    /// link-to file.
+    /// Renames an entry. Data never moves: if the new name hashes to another replica set, that set
+    /// gets a link-to file.
     pub fn rename(
         &self,
         from: (Gfid, &Bytes),
@@ -195,7 +195,7 @@ impl Files {
             if let Some((other, _)) = replaced.filter(|(other, _)| *other != place) {
                 graph.sets[other].unlink(to.0, to.1, keep).map_err(failed)?;
             }
-            // What remains under either name is link-to files, which are only hints.
+            // Only link-to files remain under either name, and they are only hints.
             let _ = remove_elsewhere(graph, place, to, keep);
             if claim.hashed != place {
                 point(graph, claim.hashed, to, gfid, place).map_err(failed)?;
@@ -211,7 +211,8 @@ impl Files {
     }
 }
 
-/// Locks files, each given with its set, against migration. Fails with ESTALE if one has moved.
+/// Locks files, each given with its replica set, against migration. Fails with ESTALE if one has
+/// moved.
 fn lock_files(graph: &Graph, mut files: Vec<(usize, Gfid)>) -> Result<Vec<Held<'_>>, i32> {
     if graph.sets.len() == 1 {
         return Ok(vec![]);
@@ -222,7 +223,7 @@ fn lock_files(graph: &Graph, mut files: Vec<(usize, Gfid)>) -> Result<Vec<Held<'
         .map_err(|errno| if errno == libc::ENOENT { libc::ESTALE } else { errno })
 }
 
-/// Removes a name from every set other than `place` that has it.
+/// Removes a name from every replica set other than `place` that has it.
 fn remove_elsewhere(graph: &Graph, place: usize, (dir, name): Name, keep: bool) -> Result<(), i32> {
     let others = graph
         .sets

@@ -15,11 +15,12 @@ use crate::volume::xattr::{DHT, LINKTO};
 /// The mode of a link-to file: `---------T`.
 pub const LINKTO_MODE: u32 = libc::S_IFREG | 0o1000;
 
-/// The commit hash of a layout that was reassigned after files were created. Until they are all
-/// migrated or linked, a name can be ruled out only by asking every set.
+/// The commit hash of a layout that was reassigned after files were created. Until all those files
+/// are migrated or have link-to files, a lookup must ask every replica set before it reports that a
+/// name does not exist.
 pub(super) const UNSETTLED: u32 = u32::MAX - 1;
 
-/// The layout of a volume with one set.
+/// The layout of a volume with one replica set.
 const EVERYTHING: Range = Range { commit: 0, start: 0, stop: u32::MAX };
 
 fn range_of(dir: &Inode) -> Option<Range> {
@@ -31,7 +32,7 @@ fn ranges(copies: &[Result<Inode, i32>]) -> Layout {
 }
 
 impl Files {
-    /// Returns the layout by which names are placed. With one set, that needs no request.
+    /// Returns the layout by which names are placed. With one replica set, that needs no request.
     pub(super) fn routing(&self, graph: &Graph, dir: Gfid) -> Result<Arc<Layout>, i32> {
         if graph.sets.len() == 1 {
             Ok(Arc::new(Layout(vec![Some(EVERYTHING)])))
@@ -40,8 +41,8 @@ impl Files {
         }
     }
 
-    /// Returns a directory's layout. If all sets are reachable, it first creates the directory on
-    /// those that lack it and repairs holes and overlaps.
+    /// Returns a directory's layout. If all replica sets are reachable, it first creates the
+    /// directory on those that lack it and repairs holes and overlaps.
     pub fn layout(&self, graph: &Graph, dir: Gfid) -> Result<Arc<Layout>, i32> {
         if let Some(layout) = self.known(graph).layouts.get(&dir) {
             return Ok(layout.clone());
@@ -71,7 +72,8 @@ impl Files {
         self.retrying(|graph| self.layout(graph, Gfid::ROOT).map(drop))
     }
 
-    /// Locks a directory's layout on every set. That waits for all creations of names in it.
+    /// Locks a directory's layout on every replica set. That waits for all creations of names in
+    /// it.
     pub(in crate::volume::client) fn lock_layout<'a>(
         &self,
         graph: &'a Graph,
@@ -82,8 +84,8 @@ impl Files {
         if self.is_current(graph) { held } else { Err(libc::ESTALE) }
     }
 
-    /// Locks a name on its hashed set, so that two clients cannot create it on different sets.
-    /// Fails with ESTALE if the layout has changed. A sole client needs no lock.
+    /// Locks a name on its hashed replica set, so that two clients cannot create it on different
+    /// sets. Fails with ESTALE if the layout has changed. A sole client needs no lock.
     pub(super) fn lock_name<'a>(
         &self,
         graph: &'a Graph,
@@ -101,8 +103,9 @@ impl Files {
         if is_in_range && self.is_current(graph) { Ok(Some(held)) } else { Err(libc::ESTALE) }
     }
 
-    /// Creates a directory on the sets that lack it, and makes its layout whole. With `reassign`,
-    /// it also divides the hashes again among the sets that are not being removed.
+    /// Creates a directory on the replica sets that lack it, and repairs holes and overlaps in its
+    /// layout. With `reassign`, it also divides the hashes again among the replica sets that are
+    /// not being removed.
     pub(in crate::volume::client) fn repair(
         &self,
         graph: &Graph,
@@ -138,8 +141,8 @@ impl Files {
         Ok(layout)
     }
 
-    /// Records that every file in a directory has an entry on its hashed set, unless the layout is
-    /// no longer `layout`.
+    /// Records that every file in a directory has an entry on its hashed replica set. Does nothing
+    /// if the directory's layout no longer equals the `layout` argument.
     pub(in crate::volume::client) fn settle_layout(
         &self,
         graph: &Graph,
@@ -158,7 +161,7 @@ impl Files {
         }
     }
 
-    /// Divides the hashes among the sets that may receive new files.
+    /// Divides the hashes among the replica sets that may receive new files.
     pub(super) fn assign(&self, graph: &Graph, path: &[u8], commit: u32) -> Layout {
         if graph.sets.len() == 1 {
             return Layout(vec![Some(Range { commit, ..EVERYTHING })]);
@@ -166,7 +169,7 @@ impl Files {
         Layout::assign_weighted(path, commit, &self.names(graph), &self.weights(graph))
     }
 
-    /// Creates the directory at `path` on the sets for which `copies` has an error.
+    /// Creates the directory at `path` on the replica sets for which `copies` has an error.
     fn create_missing(
         &self,
         graph: &Graph,
@@ -210,7 +213,8 @@ impl Files {
         Ok(())
     }
 
-    /// Returns the sets' names, with `None` for a set that lacks quorum or is being removed.
+    /// Returns the replica sets' names, with `None` for a set that lacks quorum or is being
+    /// removed.
     pub fn names(&self, graph: &Graph) -> Vec<Option<String>> {
         let is_usable =
             |i: usize| graph.sets[i].ready().is_ok() && !graph.volume.is_decommissioned(i);
@@ -233,24 +237,24 @@ impl Files {
         Err(errno)
     }
 
-    /// Returns the set that a name hashes to.
+    /// Returns the replica set that a name hashes to.
     ///
     /// # Errors
-    /// ENOTCONN if that set is down.
+    /// ENOTCONN if that replica set is down.
     pub fn hashed(&self, graph: &Graph, dir: Gfid, name: &[u8]) -> Result<usize, i32> {
         self.routing(graph, dir)?.find(hash::of_name(name)).ok_or(libc::ENOTCONN)
     }
 }
 
-/// Returns a link-to file for `gfid` that points to the set `place`.
+/// Returns a link-to file for `gfid` that points to the replica set `place`.
 pub(super) fn link_to(graph: &Graph, gfid: Gfid, place: usize) -> Node {
     let xattrs = vec![(LINKTO.into(), format!("{}\0", graph.name(place)).into())];
     let (target, time) = (Bytes::new(), graph.sets[place].wire.now());
     Node { gfid, mode: LINKTO_MODE, uid: 0, gid: 0, rdev: 0, target, time, xattrs }
 }
 
-/// Creates a link-to file on the set `hashed` for a file on the set `place`. An existing entry with
-/// that name is left alone.
+/// Creates a link-to file on the replica set `hashed` for a file on the set `place`. An existing
+/// entry with that name is left alone.
 pub(super) fn point(
     graph: &Graph,
     hashed: usize,

@@ -1,4 +1,4 @@
-//! Finds names and lists directories across all sets.
+//! Finds names and lists directories across all replica sets.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -14,10 +14,10 @@ use crate::volume::rpc::{Entry, Inode};
 
 /// The result of searching for a name.
 pub(super) struct Found {
-    /// The set that holds the file.
+    /// The replica set that holds the file.
     pub place: usize,
     pub inode: Inode,
-    /// The hashed set, if it should have a link-to file and does not.
+    /// The hashed replica set, if it lacks a link-to file that it should have.
     missing_link: Option<usize>,
 }
 
@@ -25,8 +25,8 @@ impl Files {
     /// Looks up a name, and repairs missing link-to files and directories on the way.
     ///
     /// # Errors
-    /// ENOENT, or an error of the sets. As in GlusterFS, the files of an unreplicated brick that is
-    /// down give ENOENT.
+    /// ENOENT, or an error of the replica sets. As in GlusterFS, the files of an unreplicated brick
+    /// that is down give ENOENT.
     pub fn lookup(&self, dir: Gfid, name: &Bytes) -> Result<Inode, i32> {
         self.reading(|graph| {
             let layout = self.routing(graph, dir)?;
@@ -53,8 +53,9 @@ impl Files {
         })
     }
 
-    /// Searches for a name, starting with its hashed set. Fails with ESTALE after it has settled an
-    /// interrupted migration. The caller must not hold an inode lock.
+    /// Searches for a name, starting with its hashed replica set. If it finds an interrupted
+    /// migration, it finishes or undoes the migration and fails with ESTALE. The caller must not
+    /// hold an inode lock.
     pub(super) fn find(
         &self,
         graph: &Graph,
@@ -93,7 +94,8 @@ impl Files {
                 Err(libc::ENOENT) if is_hashed => missing_link = hashed,
                 Ok(_) | Err(libc::ENOENT) => {}
                 Err(libc::ENOTCONN) => {
-                    // In a settled directory, every file has an entry on its hashed set.
+                    // If the layout is up to date, every file has an entry on its hashed replica
+                    // set.
                     let is_hidden = hashed.is_none() || is_hashed;
                     let is_reported = graph.volume.is_replicated() || graph.sets.len() == 1;
                     if has_link || is_unsettled || (is_hidden && is_reported) {
@@ -107,12 +109,12 @@ impl Files {
         Err(errno)
     }
 
-    /// Returns the inode under a name even if its metadata is in split-brain.
+    /// Returns the inode that a name refers to, even if its metadata is in split-brain.
     pub fn identity(&self, dir: Gfid, name: &Bytes) -> Option<Inode> {
         self.graph().sets.iter().find_map(|set| set.identity(dir, name).filter(Inode::is_usable))
     }
 
-    /// Lists a directory on all sets that have quorum. Each name appears once.
+    /// Lists a directory on all replica sets that have quorum. Each name appears once.
     pub fn readdir(&self, dir: Gfid, plus: bool) -> Result<Vec<Entry>, i32> {
         self.reading(|graph| self.list(graph, dir, plus))
     }
@@ -135,7 +137,7 @@ impl Files {
                 }
             }
         }
-        // These files may have been migrated while the sets were being listed.
+        // These files may have been migrated while the replica sets were being listed.
         for name in unsure.into_iter().filter(|name| !seen.contains(name)) {
             match self.find(graph, &layout, dir, &name) {
                 Ok(Found { inode, .. }) => {
@@ -150,8 +152,9 @@ impl Files {
     }
 }
 
-/// Returns true if a name that is missing from its hashed set does not exist: the layout carries
-/// the volume's commit hash, and no other client can be in the middle of a rename.
+/// Returns true if a name that is missing from its hashed replica set cannot exist anywhere else.
+/// That requires that the layout has the volume's commit hash, and that no other client can be in
+/// the middle of a rename.
 fn is_complete(layout: &Layout, graph: &Graph) -> bool {
     let commit = Some(graph.volume.commit_hash);
     layout.0.iter().all(|range| range.map(|range| range.commit) == commit)

@@ -1,6 +1,7 @@
 //! Moves a file from one set to another, so that a crash at any point loses nothing.
 //!
-//! The worker locks the file on both sets, so writers wait and then follow the file. Its steps are:
+//! The worker locks the file on both replica sets, so writers wait and then follow the file. Its
+//! steps are:
 //!
 //! 1. Copy the file to the target, disguised as a link-to file.
 //! 2. Mark the source. From now on no client uses either copy without calling [`settle`].
@@ -36,7 +37,7 @@ const TARGET: u8 = b'T';
 /// A file's parent directories and names.
 type Names = BTreeSet<(Gfid, Bytes)>;
 
-/// A file, locked on one set. The set need not have it.
+/// One end of a migration: a file's lock on one replica set, which may not have the file.
 struct End<'a> {
     set: &'a Set,
     held: Held<'a>,
@@ -100,7 +101,7 @@ impl<'a> End<'a> {
         Ok(names)
     }
 
-    /// Removes the file from this set.
+    /// Removes the file from this replica set.
     fn discard(&mut self) -> Result<(), i32> {
         for (parent, name) in self.names()? {
             discard(self.set, parent, &name, self.gfid)?;
@@ -115,7 +116,8 @@ fn discard(set: &Set, parent: Gfid, name: &Bytes, gfid: Gfid) -> Result<(), i32>
     set.change_names(parent, name, &Fop::Discard { parent, name: name.clone(), gfid }).map(drop)
 }
 
-/// Finishes or undoes an interrupted migration, after waiting for one that is still running.
+/// Finishes or undoes an interrupted migration. If a migration is still running, waits for it
+/// first.
 pub(super) fn settle(graph: &Graph, gfid: Gfid) -> Result<(), i32> {
     let ends = graph.sets.iter().map(|set| End::lock(set, gfid));
     let mut ends: Vec<End> = ends.collect::<Result<_, _>>()?;
@@ -148,8 +150,8 @@ pub(super) fn settle(graph: &Graph, gfid: Gfid) -> Result<(), i32> {
 }
 
 impl Files {
-    /// Moves the file with this name from the set `from` to the set `to`, with all its hard links.
-    /// Returns its size.
+    /// Moves the file with this name from the replica set `from` to the set `to`, with all its hard
+    /// links. Returns its size.
     ///
     /// # Errors
     /// * ENOENT if the file is no longer there.
@@ -199,7 +201,7 @@ impl Files {
         let copied = create_placeholder(graph, from, &mut target, &names)
             .and_then(|()| copy(&source, &mut target, &inode.iatt));
         if let Err(errno) = copied {
-            // A placeholder that cannot be removed is only a link-to file.
+            // If the placeholder cannot be removed, it remains as a harmless link-to file.
             let _ = target.discard();
             return Err(if errno == libc::ENOENT { libc::EAGAIN } else { errno });
         }
@@ -215,7 +217,8 @@ impl Files {
         Ok(inode.iatt.size)
     }
 
-    /// Removes a link-to file from the set `place`, unless it has become a file in the meantime.
+    /// Removes a link-to file from the replica set `place`, unless it has become a file in the
+    /// meantime.
     pub(in crate::volume::client) fn remove_link(
         &self,
         graph: &Graph,

@@ -1,22 +1,22 @@
-//! Disk usage of the sets, and its effect on where new files go.
+//! Disk usage of the replica sets, and its effect on where new files go.
 
 use super::{Files, Graph};
 use crate::volume::options::Settings;
 use crate::volume::rpc::DiskUsage;
 
-/// Each set's disk usage at one time. It is reused within the same second.
+/// Each replica set's disk usage at one time. It is reused within the same second.
 #[derive(Clone)]
 pub(super) struct Survey {
     second: i64,
     /// `None` for a set without quorum.
     usages: Vec<Option<DiskUsage>>,
-    /// Whether each set meets `cluster.min-free-disk` and `cluster.min-free-inodes`.
+    /// Whether each replica set meets `cluster.min-free-disk` and `cluster.min-free-inodes`.
     has_space: Vec<bool>,
     is_weighted: bool,
 }
 
 impl Files {
-    /// Returns the volume's disk usage. A file system that several sets share counts once.
+    /// Returns the volume's disk usage. A file system that several replica sets share counts once.
     pub fn disk_usage(&self) -> Result<DiskUsage, i32> {
         let usages: Vec<_> =
             self.graph().sets.iter().filter_map(|set| set.disk_usage().ok()).collect();
@@ -62,8 +62,9 @@ impl Files {
         survey
     }
 
-    /// Returns the set for a new file whose name hashes to `hashed`. That is `hashed` itself,
-    /// unless it is being removed or is nearly full; then it is the set with the most free space.
+    /// Returns the replica set for a new file whose name hashes to `hashed`. Normally that is
+    /// `hashed` itself. If `hashed` is being removed or is nearly full, returns the replica set
+    /// with the most free space.
     pub(super) fn placement(&self, graph: &Graph, hashed: usize) -> Result<usize, i32> {
         if graph.sets.len() == 1 {
             return Ok(0);
@@ -92,8 +93,9 @@ impl Files {
         survey.has_space[from] && survey.usages[to].is_some() && !survey.has_space[to]
     }
 
-    /// Returns each set's share of a layout: its size in MiB, divided among the sets on the same
-    /// file system. The shares are equal without `cluster.weighted-rebalance`.
+    /// Returns each replica set's weight in a layout: the size of its file system in MiB, divided
+    /// by the number of replica sets on that file system. The weights are equal if
+    /// `cluster.weighted-rebalance` is off.
     pub(super) fn weights(&self, graph: &Graph) -> Vec<u64> {
         let survey = self.survey(graph);
         let weight = |usage: &Option<DiskUsage>| {

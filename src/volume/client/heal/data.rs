@@ -6,11 +6,11 @@ use crate::volume::gfid::Gfid;
 use crate::volume::replicate::Kids;
 use crate::volume::rpc::{Change, Fop, Iatt, Inode, Reply};
 
-/// The unit of comparison and copying.
+/// The size of the blocks that are compared and copied.
 const BLOCK: u32 = 128 << 10;
 /// The number of blocks compared per request.
 const BATCH: u32 = 64;
-/// The unit of copying to empty sinks.
+/// The number of bytes copied per request when the sinks are empty.
 const PIECE: u32 = 1 << 20;
 
 /// Copies data and timestamps. Returns the number of bytes copied.

@@ -1,4 +1,5 @@
-//! Entry heal: creates the entries that a replica of a directory missed and removes its stale ones.
+//! Entry heal: creates the entries that a replica of a directory missed, and removes the stale
+//! ones.
 
 use std::collections::BTreeSet;
 
@@ -132,7 +133,8 @@ fn make(
     inode: &Inode,
 ) -> Result<(), i32> {
     let mark = replicate::newborn(&set.shape, inode.gfid, inode.iatt.kind(), Kids::one(to));
-    // Every holder records the blame, so that no quorum can mistake the empty file for a good one.
+    // Every replica that has the file records the blame, so that no quorum can mistake the empty
+    // file for a good one.
     set.wire
         .ask(holders, &[Fop::Xattrop(mark)])
         .iter()
@@ -159,8 +161,9 @@ fn make(
     set.wire.ask(Kids::one(to), &[fop])[0].1.outcome()
 }
 
-/// Removes an entry from one replica. If a source has the inode under another name, it was only
-/// renamed, so the replica parks it until the new name is healed.
+/// Removes an entry from one replica. If a source has the inode under another name, the entry was
+/// only renamed. The replica then keeps the inode in its hidden directory until the new name is
+/// healed.
 fn take_away(
     set: &Set,
     kid: usize,
@@ -191,8 +194,8 @@ fn take_away(
         .outcome()
 }
 
-/// Heals one name on which the replicas disagree. It is created where it is missing, unless the
-/// parent's pending counters show that it was removed.
+/// Heals one name on which the replicas disagree. The name is created on the replicas that lack it,
+/// unless the parent's pending counters show that it was removed.
 ///
 /// # Errors
 /// ENOTCONN unless all bricks are up, or EIO for a gfid split-brain.

@@ -28,7 +28,7 @@ pub use entry::{name, settle_name};
 /// The result of healing one inode.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Healed {
-    /// Each kind that was healed, with its source and sinks.
+    /// Each kind of change that was healed, with its source and sinks.
     pub done: Vec<(Kind, usize, Kids)>,
     pub split: Vec<Kind>,
     pub bytes: u64,
@@ -44,7 +44,7 @@ impl Healed {
     }
 }
 
-/// Heals one inode and all inodes that this creates on the sinks.
+/// Heals one inode, and then all inodes that the heal creates on the sinks.
 ///
 /// # Errors
 /// ENOTCONN if too few bricks are up, EAGAIN if another process is healing the inode, or ENOENT.
@@ -116,7 +116,8 @@ fn locked(
             Ok(())
         })?;
     }
-    // A directory that is created while a brick is down gets data counters too, but has no data.
+    // A directory that is created while a brick is down gets data counters too, although it has no
+    // data to heal.
     if !some.iatt.is_file() && blames.needs(Kind::Data) {
         clear(set, gfid, Kind::Data, copies, blames.present());
     }
@@ -152,8 +153,9 @@ fn has(answer: &Answer) -> bool {
     matches!(answer.results.first(), Some(Ok(_)))
 }
 
-/// Requests the heal lock and the inode from each brick. If several healers each get the lock on
-/// some bricks, the one that has the first brick waits for the rest, and the others release theirs.
+/// Requests the heal lock and the inode from each brick. Several healers may each get the lock on
+/// some bricks. The healer that locked the first brick then waits for the remaining bricks, and the
+/// other healers release their locks.
 fn contend(set: &Set, lock: &Lock, up: Kids) -> Vec<(usize, Answer)> {
     let ask = |kids, wait| {
         let fops = [Fop::Lock { lock: lock.clone(), wait }, Fop::Stat { gfid: lock.gfid }];

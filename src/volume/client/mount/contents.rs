@@ -65,7 +65,8 @@ impl Fs {
     /// Reports an open or close to the bricks, for `volume status fd` and `volume top`.
     pub(super) fn track(&self, gfid: Gfid, access: Access) {
         let files = &self.0.session.files;
-        // A file may have been migrated since it was opened, and a directory is on every set.
+        // A file may have been migrated since it was opened, and a directory is on every replica
+        // set.
         let sets = match access {
             Access::Open => files.set_of(gfid).into_iter().collect(),
             Access::Close | Access::OpenDir => files.graph().sets.clone(),

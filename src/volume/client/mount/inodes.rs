@@ -90,7 +90,7 @@ impl Inodes {
         self.by_number.lock().get_mut(&number).map(act)
     }
 
-    /// Returns an unused file handle. Its lowest bit records whether it is open for writing.
+    /// Returns an unused file handle. Its lowest bit records whether the file is open for writing.
     pub fn new_handle(&self, flags: i32) -> FileHandle {
         let is_writable = flags & libc::O_ACCMODE != libc::O_RDONLY;
         FileHandle(self.handles.fetch_add(2, Relaxed) | u64::from(is_writable))

@@ -1,8 +1,8 @@
 //! The locks that applications take with fcntl(2) and flock(2).
 //!
-//! A lock is placed on every reachable brick of the volume, not only on the file's own set, so it
-//! survives the file's migration. The mount also records its locks, and places them again on a
-//! brick that reconnects. As on NFS, flock(2) locks are whole-file byte-range locks, so the two
+//! A lock is placed on every reachable brick of the volume, not only on the file's own replica set,
+//! so it survives the file's migration. The mount also records its locks, and places them again on
+//! a brick that reconnects. As on NFS, flock(2) locks are whole-file byte-range locks, so the two
 //! kinds conflict with each other.
 
 use std::collections::BTreeMap;
@@ -23,8 +23,8 @@ use crate::volume::rpc::{FileLock, Fop, Reply};
 /// The time between two attempts to take a busy lock.
 const RETRY: Duration = Duration::from_millis(15);
 
-/// The attempts made for a caller that does not want to wait. The kernel releases a flock(2) lock
-/// only after close(2) has returned, so the previous holder may still appear to have it.
+/// The number of attempts for a non-blocking request. The kernel releases a flock(2) lock only
+/// after close(2) has returned, so the previous holder may still appear to have the lock.
 const NONBLOCKING_ATTEMPTS: u32 = 4;
 
 /// A file, and the kernel's id for a lock owner.
@@ -95,7 +95,7 @@ impl FileLocks {
 
     /// Places all locks again, for a brick that has restarted or has been added.
     pub fn restore(&self, files: &Files) {
-        // The connection to a new brick is up just before the mount switches to it.
+        // A new brick connects just before the mount starts to use it, so wait briefly.
         std::thread::sleep(RETRY * 4);
         let _updating = self.updating.lock();
         let held = self.held.lock().clone();
@@ -143,7 +143,8 @@ fn is_signalled(process: u32) -> bool {
 }
 
 impl Mounted {
-    /// Handles `F_SETLK`, `F_SETLKW` and flock(2). `waiter` is the process, if it wants to wait.
+    /// Handles `F_SETLK`, `F_SETLKW` and flock(2). `waiter` is the calling process if the request
+    /// is blocking.
     pub(super) fn set_lock(
         self: &Arc<Self>,
         request: Request,

@@ -1,8 +1,8 @@
 //! The FUSE mount of a volume.
 //!
 //! While the mount holds the bricks' leases, the kernel caches names, attributes and data. Without
-//! them it asks on every access, so that all mounts see the same. Locks taken with fcntl(2) or
-//! flock(2) are kept on the bricks, so they hold between mounts.
+//! the leases, the kernel asks the mount on every access, so that all mounts see the same data.
+//! Locks taken with fcntl(2) or flock(2) are kept on the bricks, so they apply across mounts.
 
 mod attr;
 mod contents;
@@ -96,7 +96,7 @@ struct Ttl {
 }
 
 impl Ttl {
-    /// Returns the time for a reply that has only one for both.
+    /// Returns the shorter timeout, for a reply that has one field for both names and attributes.
     fn both(self) -> Duration {
         self.attribute.min(self.entry)
     }
@@ -137,7 +137,7 @@ impl Mounted {
         }
         if matches!(word, Word::Up) && self.locks.is_any_held() {
             let this = self.clone();
-            // Without a thread, the other bricks still enforce the locks.
+            // If the thread cannot be started, the other bricks still enforce the locks.
             let _ =
                 std::thread::Builder::new().spawn(move || this.locks.restore(&this.session.files));
         }

@@ -187,8 +187,8 @@ impl Fs {
         Ok(attr(known.gfid, &iatt))
     }
 
-    /// Returns the inode number of the file with this name if the file must outlive the name,
-    /// because it is open here and has no other name.
+    /// Returns the inode number of the named file if the bricks must keep the file after this name
+    /// is removed. That is the case if this mount has the file open and the file has no other name.
     fn must_keep(&self, parent: Gfid, name: &Bytes) -> Option<u64> {
         if !self.0.inodes.any_open() {
             return None;

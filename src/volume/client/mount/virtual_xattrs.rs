@@ -38,9 +38,9 @@ pub fn get(files: &Files, gfid: Gfid, key: &[u8]) -> Option<Result<Bytes, i32>> 
     }
 }
 
-/// Returns a file's locations on the bricks that are up, such as
-/// `(<DISTRIBUTE:gv0-dht> (<REPLICATE:gv0-replicate-0> <POSIX(/b):server1:/b/f> …))`. The DHT part
-/// is omitted if there is only one set.
+/// Returns a file's locations on the bricks that are up, such as `(<DISTRIBUTE:gv0-dht>
+/// (<REPLICATE:gv0-replicate-0> <POSIX(/b):server1:/b/f> …))`. The DHT part is omitted if there is
+/// only one replica set.
 fn pathinfo(files: &Files, gfid: Gfid) -> Result<Bytes, i32> {
     let graph = files.graph();
     let volume = &graph.volume;

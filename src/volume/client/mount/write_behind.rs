@@ -31,7 +31,7 @@ struct Buffer {
     trace: Option<Told>,
     /// The thread that is sending the previous piece.
     sending: Option<JoinHandle<Result<(), i32>>>,
-    /// The error of an earlier piece that no writer has been told about.
+    /// The error of an earlier piece, if it has not yet been reported to a writer.
     error: Option<i32>,
 }
 
@@ -79,8 +79,8 @@ impl Buffers {
         buffer.take_error()
     }
 
-    /// Sends the buffered data after the previous piece. Sending in the background lets a program
-    /// that streams fill the next piece meanwhile.
+    /// Sends the buffered data once the previous piece has been sent. Sending in the background
+    /// lets the writing program fill the next piece meanwhile.
     fn send(&self, gfid: Gfid, buffer: &mut Buffer, in_background: bool) {
         buffer.wait();
         if buffer.data.is_empty() {

@@ -68,7 +68,7 @@ struct Client {
     process: &'static str,
     links: Vec<Link>,
     answers: HashMap<u64, Answer>,
-    /// The requests that the client is sleeping for.
+    /// The requests whose answers the sleeping client is waiting for.
     waits_for: Option<Vec<u64>>,
     may_run: bool,
     is_running: bool,
@@ -92,7 +92,7 @@ pub struct Sim {
     changed: Condvar,
     mail: Mail,
     clock: AtomicU64,
-    /// The time for leases. It stands still, so a lease ends only by a recall or a disconnection.
+    /// The clock for leases. It never advances, so only a recall or a disconnection ends a lease.
     instant: Instant,
     /// The number of requests that bricks have received.
     requests: AtomicU64,
@@ -106,8 +106,8 @@ struct SimWire {
 }
 
 impl Sim {
-    /// Starts a volume's bricks below `root`. Each process name adds a client that is not
-    /// connected.
+    /// Starts a volume's bricks below `root`. Adds one disconnected client for each name in
+    /// `processes`.
     pub fn new(root: &Path, volume: Volume, processes: &[&'static str]) -> Arc<Self> {
         let count = volume.bricks.len();
         let dirs: Vec<PathBuf> = (0..count).map(|i| root.join(format!("b{i}"))).collect();
@@ -297,8 +297,8 @@ impl Sim {
         }
     }
 
-    /// Runs each task as the client with its number until all have ended. `faults` is called after
-    /// every delivery. A task's panic is passed on.
+    /// Runs the tasks until all have ended, each as the client whose number it carries. `faults` is
+    /// called after every delivery. A task's panic is propagated.
     pub fn run(&self, tasks: Vec<Task>, rng: &mut StdRng, faults: &dyn Fn(&Self, &mut StdRng)) {
         tasks.iter().for_each(|(client, _)| self.state.lock().clients[*client].is_running = true);
         std::thread::scope(|scope| {

@@ -20,7 +20,8 @@ use crate::volume::handshake::DefragMode;
 use crate::volume::heal::Choice;
 use crate::volume::rpc::Iatt;
 
-/// Clients 0 and 1 are the mounts under test. The last one prepares and checks, without faults.
+/// Clients 0 and 1 are the mounts under test. The last client prepares the volume and checks the
+/// result, without faults.
 const PROCESSES: [&str; 5] = ["fuse", "fuse", "glustershd", "rebalance", "fuse"];
 const HEALER: usize = 2;
 const WORKER: usize = 3;
@@ -158,7 +159,7 @@ fn prepare(sim: &Arc<Sim>, volume: &Volume, count: u64, rng: &mut StdRng) {
 }
 
 /// Runs two mounts and a healer under faults, then repairs everything and checks the result. In a
-/// volume with two sets, a worker meanwhile empties the second set.
+/// volume with two replica sets, a worker meanwhile empties the second set.
 fn simulate(seed: u64, mut volume: Volume) {
     let root = tempfile::tempdir().unwrap();
     let sim = Sim::new(root.path(), volume.clone(), &PROCESSES);
@@ -223,7 +224,7 @@ fn repair_and_read(seed: u64, sim: &Sim, files: &Files, history: &History) {
     }
 }
 
-/// Checks that the first set's replicas are equal, and that a removed set has no data left.
+/// Checks that the first replica set's replicas are equal, and that a removed set has no data left.
 fn check_bricks(seed: u64, sim: &Sim) {
     let contents = |brick: usize| -> BTreeMap<String, Vec<u8>> {
         let entries = std::fs::read_dir(&sim.dirs[brick]).unwrap().map(Result::unwrap);
@@ -270,7 +271,7 @@ fn removing_a_replica_set_loses_no_write_and_serves_no_stale_read() {
     seeds(15).for_each(|seed| simulate(seed, volume(3, 6)));
 }
 
-/// Kills the worker after each possible number of requests, until it finishes first.
+/// Kills the worker one request later in each run, until it finishes before the kill.
 #[test]
 fn a_worker_that_dies_at_any_point_loses_no_file() {
     for delay in 0.. {
