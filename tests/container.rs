@@ -46,8 +46,11 @@ fn check_as(who: Who, script: &str, expected: &str, errors: &[&str]) {
     }
 }
 
-/// Shell functions for the scripts. `make NAME LINE…` creates a BusyBox container with more config
-/// lines, `on NAME SCRIPT` runs a script in it, and `await COMMAND` repeats until it succeeds.
+/// Shell functions for the scripts:
+///
+/// * `make NAME LINE…` creates a BusyBox container with additional config lines.
+/// * `on NAME SCRIPT` runs a script in a container.
+/// * `await COMMAND` repeats a command until it succeeds.
 const PRELUDE: &str = r#"
     make() {
         c=$1; shift; lxc-create -q -t busybox -n $c; printf '%s\n' "$@" >> /var/lib/lxc/$c/config
@@ -56,9 +59,9 @@ const PRELUDE: &str = r#"
     await() { timeout 60 sh -c "until $1; do sleep 0.02; done" >/dev/null || echo "never: $1"; }
 "#;
 
-/// Part (d) of the homework, including its trap. A root with only an `=ro` branch cannot be
-/// written. With a writable branch it can: the base image stays identical, and the changes go to
-/// the branch.
+/// Part (d) of the homework, including its pitfall: a root with only an `=ro` branch is not
+/// writable. Adding a writable branch makes the root writable. The base image then stays unchanged,
+/// and the changes go to the new branch.
 #[test]
 fn the_homework_part_d() {
     for who in everybody() {

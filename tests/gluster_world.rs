@@ -138,8 +138,13 @@ fn containers_form_a_pool_and_serve_a_replicated_volume() {
     "#);
 }
 
-/// The fixture has a replicated volume with a pending heal, an arbiter volume, a distributed volume
-/// whose first brick was removed, a stopped read-only volume and a deleted volume.
+/// The fixture has five volumes:
+///
+/// * a replicated volume with a pending heal
+/// * an arbiter volume
+/// * a distributed volume whose first brick was removed
+/// * a stopped read-only volume
+/// * a deleted volume
 #[test]
 fn volumes_saved_by_9d4259f_open_with_their_files_and_options() {
     if !has_fuse() || !has_tools(&["tar"]) {

@@ -48,7 +48,7 @@ fn replay_gives_the_same_state() {
             events.iter().zip(1..).all(|(event, n)| event.seq == n),
             "{who:?}: no event is missing"
         );
-        // An event that a command caused names that command.
+        // An event that was caused by a command names that command as its cause.
         let is = |event: &&Event, text: &str| matches!(&event.what, What::Command { text: same, .. } if same == text);
         let command = |text| events.iter().find(|event| is(event, text)).map(|event| &event.id);
         let cause = |of: fn(&What) -> bool| {

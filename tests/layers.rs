@@ -252,8 +252,8 @@ fn modules_named<'a>(
 
 /// Returns each group of files that import each other, directly or through other files.
 ///
-/// A submodule may use its parent, so such imports are ignored. So is a parent's re-export of an
-/// item from its own submodule.
+/// A submodule may use its parent, so such imports are ignored. A parent's re-export of an item
+/// from its own submodule is ignored too.
 fn cycles(all: &BTreeMap<&str, String>) -> Vec<String> {
     let within =
         |inner: &str, outer: &str| outer.is_empty() || inner.starts_with(&format!("{outer}/"));

@@ -18,9 +18,9 @@ fn in_a_world(script: &str) -> String {
 /// Waits until the link switch (port 7000) has the given number of connections.
 const SWITCHED: &str = "switched() { until [ $(grep -c ':1B58 01 ' /proc/net/tcp) = $1 ]; do sleep 0.01; done; echo $1; }\n";
 
-/// Links are direct until they get a rule, even after a watch. Four links are in use: from the
-/// leader to both followers, and back. Whichever node leads, two of the three links that get a rule
-/// are among them.
+/// A link bypasses the link switch until it gets a rule, even after a client has watched the world.
+/// Four links are in use: from the leader to both followers, and back. The test gives three links a
+/// rule, and two of those three are in use whichever node is the leader.
 #[test]
 fn only_a_link_with_a_rule_goes_through_the_switch() {
     let rules =

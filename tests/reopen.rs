@@ -42,7 +42,7 @@ fn die(home: &Home, child: Helper) {
 }
 
 /// Returns true once the world has ended. An exiting process loses its command line before it
-/// releases the lock, so both are checked.
+/// releases the lock, so this checks both the process list and the lock.
 fn is_over(home: &Home) -> bool {
     let runs = || out(&home.terrarium(["worlds"]).output().unwrap()).contains("runs");
     processes_with(&world(home)).is_empty() && !runs()
@@ -129,7 +129,7 @@ fn a_volume_with_a_dead_brick() {
 }
 
 /// A killed glusterd stays dead, but its brick is restored. A mount that got its volfile from that
-/// glusterd uses another one.
+/// glusterd now uses another glusterd.
 #[test]
 fn a_brick_is_restored_without_its_glusterd() {
     for who in everybody() {
@@ -203,8 +203,8 @@ fn state(done: usize) -> &'static str {
         [done % 4]
 }
 
-/// A world that is closed at a random moment is restored to its state after the last finished step
-/// or the interrupted one. Set `TERRARIUM_LEAVE=100` to repeat this 100 times.
+/// A world that is closed at a random moment is restored to its state after either the last
+/// finished step or the interrupted step. Set `TERRARIUM_LEAVE=100` to repeat this test 100 times.
 #[test]
 fn a_world_closed_at_any_moment_is_restored() {
     let times = std::env::var("TERRARIUM_LEAVE").map_or(3, |times| times.parse().unwrap());

@@ -240,8 +240,8 @@ fn a_stopped_world_is_ended() {
     }
 }
 
-/// Each start removes what dead worlds have left. It must not mistake a world that is just starting
-/// or stopping for a dead one.
+/// Each start removes the files that dead worlds have left. This cleanup must not mistake a world
+/// that is starting or stopping for a dead one.
 #[test]
 fn many_worlds_open_and_close_concurrently() {
     for who in everybody() {

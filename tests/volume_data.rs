@@ -191,8 +191,8 @@ fn without_quorum_all_operations_fail_with_enotconn() {
     assert_eq!(files.write(file, 0, &Bytes::from_static(b"y")).map(drop), Err(libc::ENOTCONN));
 }
 
-/// Even a quorum must refuse a write if all its replicas are stale. Otherwise they would blame the
-/// good replica, which already blames them.
+/// Even a quorum must refuse a write if all its replicas are stale. Otherwise the stale replicas
+/// would blame the good replica, which already blames them.
 #[test]
 fn a_quorum_of_stale_replicas_refuses_writes() {
     let mut world = World::new(3, 3);

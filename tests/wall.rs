@@ -491,7 +491,8 @@ fn unsafe_working_folders_are_refused() {
                 .unwrap();
             assert_eq!(status.code(), Some(125), "{who:?}: PATH has {path:?}");
         }
-        // Programs in a `PATH` folder below the working folder also run outside.
+        // The user also runs the programs in a `PATH` folder on the host, even if that folder is
+        // below the working folder.
         let tools = home.work().join("venv/bin");
         fs::create_dir_all(&tools).unwrap();
         fs::set_permissions(&tools, fs::Permissions::from_mode(0o777)).unwrap();
@@ -537,8 +538,8 @@ fn no_setuid_program_can_be_left_behind() {
                 entry.path()
             );
         }
-        // Root's files can have capabilities, so root's folder is shared only if other users cannot
-        // reach it.
+        // Files that root creates can have capabilities, so root's working folder is shared only if
+        // other users cannot reach it.
         fs::set_permissions(home.path(), fs::Permissions::from_mode(0o711)).unwrap();
         fs::set_permissions(home.work(), fs::Permissions::from_mode(0o755)).unwrap();
         home.run("touch shared");
@@ -653,8 +654,8 @@ fn the_terminal_is_given_back() {
     assert!(after.contains("\x1b[?25h") && after.contains(";1000;"), "{after:?}");
 }
 
-/// Changes to /etc and /var are saved, or else `run` warns. The owner can remove the saved files
-/// with `rm -rf`.
+/// Changes to /etc and /var are saved. If they cannot be saved, `run` prints a warning. The owner
+/// can remove the saved files with `rm -rf`.
 #[test]
 fn changes_to_etc_are_saved_or_reported() {
     let home = Home::of(Who::User);

@@ -1,5 +1,5 @@
 //! The AppArmor profile that Ubuntu 23.10 and later require before a program may use user
-//! namespaces. It applies to one binary and leaves the restriction in place for all others.
+//! namespaces. The profile applies to one binary; all other programs stay restricted.
 
 /// The profile that the Debian package installs.
 const PACKAGED_PROFILE: &str = include_str!("../../assets/packaging/apparmor-profile");

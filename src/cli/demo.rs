@@ -61,7 +61,8 @@ fn start(args: &Args) -> Result<Infallible, (String, u8)> {
     let lectures =
         || world_folder::of_lectures().unwrap_or_default().into_iter().filter(Place::is_running);
     if args.notes {
-        // When a lecture moves to another lab, the earlier world keeps running: use the newest one.
+        // When a lecture moves to another lab, the earlier lab's world keeps running, so use the
+        // newest world.
         let runs = || {
             let world = lectures().max_by_key(Place::last_opened)?;
             course.labs.iter().find(|lab| world_of(&lab.id) == world.name)

@@ -97,8 +97,8 @@ fn executable() -> String {
     own_exe().unwrap_or_else(|_| "terrarium".into()).display().to_string()
 }
 
-/// Runs the checks of a world's parts lazily. Each depends on the earlier ones, so the first fatal
-/// finding is the cause of any later failure.
+/// Lazily checks each thing that a world requires. Each check depends on the earlier ones, so the
+/// first fatal finding is the cause of any later failure.
 fn requirements() -> impl Iterator<Item = Finding> {
     [kernel, folder].into_iter().map(|check| check()).chain(probe::PROBES.iter().map(probed))
 }
@@ -187,7 +187,7 @@ fn ids() -> Finding {
     Finding { mark: WARNING, remarks, ..passed("ids", String::new()) }
 }
 
-/// Opens a complete world, which can fail even if every part works.
+/// Tries to open a complete world, which can fail even if all the separate checks pass.
 fn world() -> Finding {
     let begun = Instant::now();
     let tried = own_exe().map_err(|e| e.to_string()).and_then(|exe| {

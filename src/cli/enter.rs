@@ -47,7 +47,7 @@ pub fn refused(verb: &str, error: &Error) -> u8 {
 fn join(args: &Args) -> Result<u8> {
     let place = place(args.world.as_deref())?;
     let work = place.work();
-    // A lab's world has no host folder, so start at its root.
+    // A lab's world shares no folder with the host, so start in the world's root directory.
     let is_inside = |here: &PathBuf| work.as_ref().is_some_and(|work| here.starts_with(work));
     let here = std::env::current_dir().ok().filter(is_inside);
     let (hello, work) =
@@ -69,7 +69,7 @@ fn join(args: &Args) -> Result<u8> {
     Ok(code)
 }
 
-/// Returns the named world, or else the only running one.
+/// Returns the world called `name`. Without a name, returns the only world that is running.
 pub fn place(name: Option<&str>) -> Result<Place> {
     if let Some(name) = name {
         return Place::of(name);

@@ -99,7 +99,7 @@ fn run(args: &Args, texts: &Texts) -> Result<String, Failure> {
         true => Syllabus::of_file(Path::new(&args.course))?,
         false => Syllabus::of_environment()?,
     };
-    // With one of its labs missing, a course would give different grades.
+    // If one of the course's labs could not be loaded, the grades would be different.
     if !syllabus.known.broken.is_empty() {
         return Err(Failure::verbatim(syllabus.known.broken.join("\n"), INVALID_LAB));
     }
@@ -116,11 +116,12 @@ fn run(args: &Args, texts: &Texts) -> Result<String, Failure> {
     if args.gradescope && grades.len() != 1 {
         return Err(usage(Message::new("grade-one")));
     }
-    // With a wrong key no student's values match, and honest work would be flagged.
+    // With a wrong course key, no student's personal values match, so honest work would be flagged.
     if none_joined(&grades) {
         return Err(usage(Message::new("grade-key").with("key", key)));
     }
-    // A lab that no student submitted was not assigned. A single submission cannot show that.
+    // Assume that a lab was not assigned if no student submitted it. This assumption does not hold
+    // when only one submission is being graded.
     let was_assigned = |lab: &Arc<Lab>| grades.iter().any(|grade| grade.has(&lab.id));
     let is_unspecified = args.lab.is_empty() && syllabus.file.is_none();
     if is_unspecified && grades.len() > 1 && course.labs.iter().any(was_assigned) {
@@ -155,12 +156,13 @@ fn run(args: &Args, texts: &Texts) -> Result<String, Failure> {
     })
 }
 
-/// Returns the labs named with `--lab`, or else all that count.
+/// Returns the labs named with `--lab`. By default, returns all labs that count toward the grade.
 fn chosen_labs(args: &Args, syllabus: &Syllabus) -> Result<Course, Failure> {
     if args.lab.is_empty() {
         return Ok(syllabus.select(|lab| syllabus.counts(lab)));
     }
-    // A word that identifies one of the labs that count may also appear in other labs' titles.
+    // Search the graded labs first, because a word that identifies one of them may also appear in
+    // the title of an ungraded lab.
     let counted = syllabus.select(|lab| syllabus.counts(lab));
     let find = |name: &String| {
         let exact = syllabus.known.lab(name).ok_or(());
@@ -212,7 +214,7 @@ fn write_files(
     Ok(())
 }
 
-/// Names the submissions that an export omits, and returns its text.
+/// Reports which submissions the export omits, and returns the text of the export.
 fn export(export: gradebook::Export<'_>) -> String {
     for grade in export.left_out {
         let who = crate::report::one_line(&format!("{} ({})", grade.who(), grade.file));
@@ -221,15 +223,17 @@ fn export(export: gradebook::Export<'_>) -> String {
     export.csv
 }
 
-/// Grades every file on all cores. An unreadable file gets a grade that says so.
+/// Grades the files in parallel on all cores. An unreadable file gets a grade that marks it as
+/// unreadable.
 fn grade_all(files: &BTreeSet<PathBuf>, course: &Course, key: &str, texts: &Texts) -> Vec<Grade> {
     let workers = std::thread::available_parallelism().map_or(1, |cores| cores.get().min(8));
-    // The bound keeps only a few files in memory at a time.
+    // The channel is bounded, so that only a few files are in memory at a time.
     let (sender, receiver) = mpsc::sync_channel::<Input>(workers);
     let (receiver, grades) = (Mutex::new(receiver), Mutex::new(Vec::new()));
     let shows_progress = std::io::stderr().is_terminal();
     let next = || receiver.lock().recv().ok();
-    // Forged evidence can make a check panic. That is reported in the grade, not on the terminal.
+    // Forged evidence can make a check panic. The panic is reported in the grade, not on the
+    // terminal.
     let panic_hook = std::panic::take_hook();
     std::panic::set_hook(Box::new(|_| {}));
     std::thread::scope(|scope| {

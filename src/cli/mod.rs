@@ -117,7 +117,8 @@ pub fn main() -> ExitCode {
     }
 }
 
-/// Tells the user, once, if the state folder cannot hold worlds and a local folder is used instead.
+/// Notifies the user once if worlds are stored in a local folder because the state folder cannot
+/// hold them.
 fn announce_local_storage() {
     let Some(state) = crate::world::state_folder::folder() else { return };
     if let (_, Some(notice)) = crate::sandbox::world_storage::store_for_new_worlds(&state) {
@@ -125,7 +126,7 @@ fn announce_local_storage() {
     }
 }
 
-/// Runs the hidden verb `bench`, which points to its replacement.
+/// Runs the hidden subcommand `bench`, which only names the command that replaced it.
 fn bench(_: &[OsString]) -> ExitCode {
     fail("bench", &texts().get("cli-bench-moved"), 2)
 }

@@ -184,7 +184,7 @@ fn stages(
     let mut child = start_stages(node, &options).map_err(|error| fail("raft", &error, 3))?;
     let lines = child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines());
     lines.map_while(|line| serde_json::from_str(&line.ok()?).ok()).for_each(report);
-    // A child that fails has already said why the world could not be opened.
+    // If the child failed, it has already printed why the world could not be opened.
     if child.wait().is_ok_and(|status| status.success()) { Ok(()) } else { Err(ExitCode::from(3)) }
 }
 
@@ -207,8 +207,8 @@ fn start_stages(args: &NodeArgs, options: &Options) -> std::io::Result<std::proc
     command.arg("--").args(&args.command).stdin(Stdio::null()).stdout(Stdio::piped()).spawn()
 }
 
-/// Returns the folders that the node must be able to read, as far as they are safe to share: the
-/// current one, and those of the files that its command names.
+/// Returns the folders that the node must be able to read: the current folder, and the folders of
+/// the files named in the node's command. Omits any folder that is not safe to share.
 fn needed_folders(command: &[OsString], here: &Path, is_writable: bool) -> Vec<PathBuf> {
     let files = command
         .iter()

@@ -117,7 +117,7 @@ fn run(args: &Args) -> Result<u8> {
 }
 
 /// Returns the host folder that the world may write to. If the current folder is not safe to share,
-/// explains why and returns `None`.
+/// prints the reason and returns `None`.
 fn working_folder(args: &Args) -> Result<Option<WorkingFolder>> {
     if let Some(named) = &args.write {
         let folder = WorkingFolder::enter(named, true).map_err(|why| why.error(named))?;

@@ -51,7 +51,8 @@ pub fn world_of(lab: &str) -> String {
     if watched_node(lab).is_some() { OWN_NODE_WORLD.into() } else { format!("lab-{lab}") }
 }
 
-/// Returns the student's node if `terrarium raft watch` has put it in the playground's place.
+/// Returns the student's Raft node if `terrarium raft watch` is running it instead of the
+/// playground.
 fn watched_node(lab: &str) -> Option<Setup> {
     Setup::of_environment().filter(|_| lab == crate::tui::playground::ID)
 }
@@ -159,7 +160,8 @@ impl Supervisor {
         self.worlds.remove(lab);
         world_folder::heal();
         let place = Place::of(&world_of(lab))?;
-        // If the world's previous terminal has just closed, the world may still be shutting down.
+        // If the terminal that last used this world has just closed, the world may still be
+        // shutting down.
         let deadline = Instant::now() + SHUTDOWN_WAIT;
         while place.is_running() && Instant::now() < deadline {
             std::thread::sleep(Duration::from_millis(20));
@@ -184,9 +186,9 @@ impl Supervisor {
         Ok(entrance)
     }
 
-    /// Opens a world. The only fallback is for Raft labs, which need nothing but addresses: if a
-    /// probe proves that the kernel refuses namespaces and the user allowed it, their nodes run
-    /// directly on the host.
+    /// Opens a world. Only Raft labs have a fallback, because they need nothing but IP addresses:
+    /// their nodes run directly on the host if a probe shows that the kernel refuses namespaces and
+    /// the user passed `--loopback`.
     fn open_world(&self, lab: &str, spec: &launch::Spec) -> Result<(launch::Opened, Entrance)> {
         let (opened, socket) = (launch::open(spec), spec.place.socket());
         // Fail here if the executable has been deleted, because the probes below need it.
@@ -229,8 +231,8 @@ impl Supervisor {
     }
 }
 
-/// Returns the command prefix for a world that runs directly on the host. It sets the path of the
-/// keeper's socket and a notice for the shell to print.
+/// Returns the command prefix for a world that runs directly on the host. The prefix sets the path
+/// of the keeper's socket and a notice for the shell to print.
 fn inside_host(exe: OsString, socket: &Path, loopback: &str, reason: &str) -> Vec<OsString> {
     let args = [("reason", reason.into()), ("address", format!("{loopback}.1").into())];
     let notice = Settings::load().texts().with("host-notice", &args);

@@ -63,7 +63,8 @@ fn stop(place: &Place) -> Result<()> {
         }
         match enter::keeper(place) {
             Ok(keeper) => drop(kill(Pid::from_raw(keeper), signal)),
-            // The opener may be a stopped background job. It must resume to release the lock.
+            // The process that opened the world may be a stopped background job. It must resume to
+            // release the lock.
             Err(_) => drop(opener.map(|opener| kill(opener, Signal::SIGCONT))),
         }
         std::thread::sleep(Duration::from_millis(20));
@@ -71,8 +72,8 @@ fn stop(place: &Place) -> Result<()> {
     Ok(())
 }
 
-/// Returns the process that opened the world: the parent of the guard, which leads the session of
-/// the keeper's parent.
+/// Returns the process that opened the world, which is the parent of the guard. The guard is found
+/// as the session leader of the keeper's parent.
 fn opener(keeper: Pid) -> Option<Pid> {
     let parent = |pid: Pid| {
         let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;

@@ -1,7 +1,7 @@
 //! Decides which host folders a world may read or write.
 //!
-//! Sharing a folder shares everything below it. A folder is therefore refused if it contains a
-//! home, the stored worlds, part of the system or a mount point.
+//! Sharing a folder shares everything below it. A folder is therefore refused if it contains a home
+//! directory, the stored worlds, a system folder or a mount point.
 
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
@@ -12,7 +12,7 @@ use super::{Error, Result, world_storage};
 use crate::i18n::Message;
 use crate::world::state_folder;
 
-/// System folders, and paths at which a world has its own folder.
+/// System folders, and paths that a world replaces with a folder of its own.
 const SYSTEM: &[&str] = &[
     "bin", "boot", "dev", "etc", "home", "lib", "lib64", "opt", "proc", "root", "run", "sbin",
     "snap", "srv", "sys", "tmp", "usr", "var", "var/tmp",
@@ -20,7 +20,8 @@ const SYSTEM: &[&str] = &[
 /// System folders whose subfolders are never writable either.
 const CLOSED: &[&str] =
     &["bin", "boot", "dev", "etc", "lib", "lib64", "proc", "run", "sbin", "sys", "usr"];
-/// Entries that identify a Windows or macOS home, as WSL and virtual machines share them.
+/// Entries that identify a Windows or macOS home directory, such as WSL or a virtual machine may
+/// share with Linux.
 const FOREIGN_HOME_MARKS: &[&str] = &["AppData", "NTUSER.DAT", "Library/Keychains"];
 
 /// Why a folder cannot be shared with a world.
@@ -31,7 +32,7 @@ pub(crate) enum Unsafe {
     System,
     Home,
     Hidden,
-    /// A file that is written there becomes a command on the host.
+    /// The folder is on `PATH`, so a file written there would become a command on the host.
     OnPath,
     HasMounts,
     HasState,
@@ -64,8 +65,8 @@ impl Unsafe {
     }
 }
 
-/// Returns the canonical path of a folder that a world may write to. If it may not, the error
-/// contains the advice from `try_this`.
+/// Returns the canonical path of a folder that a world may write to. If the folder is refused, the
+/// error contains the advice that `try_this` returns.
 pub fn to_write(folder: &Path, try_this: impl Fn() -> String) -> Result<PathBuf> {
     writable(folder).map_err(|_| Error::new(folder.display().to_string(), try_this()))
 }
@@ -106,7 +107,8 @@ pub fn on_path() -> Vec<PathBuf> {
         .collect()
 }
 
-/// Returns true if the folder is in a hidden folder of a home, such as `~/.ssh` or `AppData`.
+/// Returns true if the folder is inside a hidden folder of a home directory, such as `~/.ssh` or
+/// `AppData`.
 pub fn is_private(folder: &Path) -> bool {
     let top = |home: &Path| Some(folder.strip_prefix(home).ok()?.iter().next()?.as_bytes());
     let is_hidden = |name: &[u8]| name.starts_with(b".");
@@ -122,7 +124,8 @@ fn is_foreign_home(folder: &Path) -> bool {
     FOREIGN_HOME_MARKS.iter().any(|mark| folder.join(mark).symlink_metadata().is_ok())
 }
 
-/// Returns true for a Windows or macOS home, the `Users` folder that holds it, and their drive.
+/// Returns true if the folder is a Windows or macOS home directory, the `Users` folder above such a
+/// home, or the drive that contains `Users`.
 fn holds_foreign_home(folder: &Path) -> bool {
     let is_users = folder.file_name().is_some_and(|name| name.eq_ignore_ascii_case("Users"));
     let users = if is_users { folder.to_owned() } else { folder.join("Users") };
@@ -130,9 +133,10 @@ fn holds_foreign_home(folder: &Path) -> bool {
     is_foreign_home(folder) || profiles.any(|profile| is_foreign_home(&profile.path()))
 }
 
-/// Checks that `folder` is below a folder that only root can enter. The files that root's world
-/// creates belong to root, so a program with file capabilities would give them to any user who can
-/// run it. The mode of `folder` itself does not count, because the world can change it.
+/// Checks that `folder` is below a folder that only root can enter. When root opens a world, the
+/// files that the world creates belong to root. A program with file capabilities would then give
+/// those capabilities to any user who can run it. The mode of `folder` itself is ignored, because
+/// the world can change it.
 pub fn is_roots_alone(folder: &Path) -> Result<()> {
     let closed = |dir: &Path| {
         dir.metadata().is_ok_and(|found| found.uid() == 0 && found.mode() & 0o077 == 0)

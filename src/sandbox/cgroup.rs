@@ -1,15 +1,16 @@
-//! The cgroups of a world that the host's root opened. See cgroups(7).
+//! The cgroups of a world that was opened by the host's root user. See cgroups(7).
 //!
-//! They limit the number of processes and give containers cgroups of their own. An ordinary user's
-//! world has no cgroups; its user namespace limits its processes instead.
+//! These cgroups limit the number of processes and let containers have cgroups of their own. An
+//! ordinary user's world has no cgroups; its user namespace limits its processes instead.
 //!
-//! The world gets a group `terrarium-NAME` in each hierarchy of `CONTROLLERS`, which sets the
-//! limit. Only its child `inside` is visible in the world, mounted as the root of the hierarchy.
-//! Cgroup v2 allows processes only in leaves, so there they are in `inside/world`.
+//! In each hierarchy of `CONTROLLERS`, the world gets a cgroup `terrarium-NAME` that sets the
+//! limit. The world sees only the child cgroup `inside`, which is mounted as the root of the
+//! hierarchy. Cgroup v2 allows processes only in leaf cgroups, so with v2 the processes are in
+//! `inside/world`.
 //!
-//! The groups are removed when the world closes. If the guard was killed too, they remain, empty,
-//! until the next start. The v1 freezer is not delegated, because a process frozen by it cannot be
-//! killed, and closing a world must kill all of its processes.
+//! The cgroups are removed when the world closes. If the guard process was killed too, the empty
+//! cgroups remain until the next start. The v1 freezer is not delegated, because a process frozen
+//! by it cannot be killed, and closing a world must kill all of its processes.
 
 use std::fs;
 use std::io;
@@ -21,12 +22,12 @@ use super::{Result, While, id_map::NOBODYS, is_host_root};
 const MOUNTED: &str = "/sys/fs/cgroup";
 /// The cgroup v1 hierarchies that a world uses.
 const CONTROLLERS: &[&str] = &["pids", "memory", "cpu"];
-/// How many times to try creating a group. A new group is empty, like that of a dead world, so
-/// another start may remove it.
+/// How many times to try creating a cgroup. A new cgroup is empty, like that of a dead world, so
+/// another world that is starting may remove it.
 const HEALERS: usize = 8;
-/// The group that is delegated to the world, below the one that sets the limit.
+/// The cgroup that is delegated to the world. It is a child of the cgroup that sets the limit.
 const INSIDE: &str = "inside";
-/// In cgroup v2, the child of that group that contains the world's processes.
+/// In cgroup v2, the child of `INSIDE` that contains the world's processes.
 const LEAF: &str = "world";
 
 /// Returns the directories of the hierarchies that the host's root uses: one per controller in v1,
@@ -55,8 +56,8 @@ fn group(hierarchy: &Path, world: &str) -> PathBuf {
     hierarchy.join(format!("terrarium-{world}"))
 }
 
-/// Creates the world's groups with a limit of `most` processes, and moves this process into them.
-/// Does nothing if the host has no such hierarchies.
+/// Creates the world's cgroups, sets their process limit to the `most` argument, and moves this
+/// process into them. Does nothing if the host has none of the required hierarchies.
 pub fn bound(world: &str, most: u64) {
     for hierarchy in hierarchies() {
         let group = group(&hierarchy, world);
@@ -75,7 +76,7 @@ pub fn bound(world: &str, most: u64) {
     }
 }
 
-/// Returns the group that contains the world's processes.
+/// Returns the cgroup that contains the world's processes.
 fn leaf(group: &Path) -> PathBuf {
     if is_two() { group.join(INSIDE).join(LEAF) } else { group.join(INSIDE) }
 }
@@ -84,7 +85,7 @@ fn enter(group: &Path) -> io::Result<()> {
     fs::write(leaf(group).join("cgroup.procs"), "0")
 }
 
-/// Makes the world's root the owner of a group, its files and its descendants.
+/// Makes the world's root user the owner of a cgroup, its files and its descendants.
 fn give(group: &Path) {
     let files = fs::read_dir(group)
         .into_iter()
@@ -109,7 +110,7 @@ pub fn forbid() -> Result<()> {
     }
 }
 
-/// Returns the groups that are delegated to the world, each with its mount point inside.
+/// Returns the cgroups that are delegated to the world, each with its mount point in the world.
 pub fn delegated(world: &str) -> Vec<(PathBuf, PathBuf)> {
     let all = hierarchies()
         .into_iter()
@@ -117,20 +118,20 @@ pub fn delegated(world: &str) -> Vec<(PathBuf, PathBuf)> {
     all.filter(|(group, _)| group.is_dir()).collect()
 }
 
-/// Moves this process, which is about to enter the world, into the world's groups.
+/// Moves this process, which is about to enter the world, into the world's cgroups.
 pub fn join(world: &str) {
     for hierarchy in hierarchies() {
         let _ = enter(&group(&hierarchy, world)); // without groups, there is no limit to apply
     }
 }
 
-/// Removes the world's groups, which must not contain any process.
+/// Removes the world's cgroups, which must not contain any process.
 pub fn remove(world: &str) {
     hierarchies().iter().for_each(|hierarchy| clear(&group(hierarchy, world)));
 }
 
-/// Removes the groups that killed worlds have left. They contain no processes, unlike those of a
-/// running world.
+/// Removes the cgroups that killed worlds have left behind. Unlike the cgroups of a running world,
+/// they contain no processes.
 pub fn heal() {
     for hierarchy in hierarchies() {
         let groups = fs::read_dir(hierarchy).into_iter().flatten().filter_map(io::Result::ok);
@@ -142,13 +143,13 @@ pub fn heal() {
     }
 }
 
-/// Returns true if a group and its descendants contain no process.
+/// Returns true if a cgroup and its descendants contain no process.
 fn is_deserted(group: &Path) -> bool {
     fs::read(group.join("cgroup.procs")).is_ok_and(|pids| pids.is_empty())
         && below(group).all(|g| is_deserted(&g))
 }
 
-/// Returns the children of a group.
+/// Returns the children of a cgroup.
 fn below(group: &Path) -> impl Iterator<Item = PathBuf> {
     let entries = fs::read_dir(group).into_iter().flatten().filter_map(io::Result::ok);
     entries
@@ -156,7 +157,7 @@ fn below(group: &Path) -> impl Iterator<Item = PathBuf> {
         .map(|entry| entry.path())
 }
 
-/// Removes a group and its descendants, except those that contain processes.
+/// Removes a cgroup and its descendants, except those that contain processes.
 fn clear(group: &Path) {
     below(group).for_each(|group| clear(&group));
     let _ = fs::remove_dir(group);

@@ -48,8 +48,8 @@ impl Tree {
         File::options().read(true).write(write).custom_flags(libc::O_NOCTTY).open(name)
     }
 
-    /// Translates the owners of its files through a user namespace. See "ID-mapped mounts" in
-    /// mount_setattr(2).
+    /// Translates the owners of the tree's files through a user namespace. See "ID-mapped mounts"
+    /// in mount_setattr(2).
     pub fn map_ids(&self, namespace: &OwnedFd) -> nix::Result<()> {
         self.set(libc::MOUNT_ATTR_IDMAP, namespace.as_raw_fd().unsigned_abs().into())
     }
@@ -120,7 +120,7 @@ impl Tree {
     }
 }
 
-/// Returns a detached copy of the mount at `path`. `which` holds flags of open_tree(2).
+/// Returns a detached copy of the mount at `path`. The `which` argument holds open_tree(2) flags.
 pub fn detach<P: ?Sized + NixPath>(path: &P, which: libc::c_int) -> nix::Result<OwnedFd> {
     let how = libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC | which.cast_unsigned();
     // SAFETY: the path lives until after the call.

@@ -1,12 +1,12 @@
 //! Joins a world from outside and runs a command there with working job control.
 //!
-//! The peer credentials of the keeper's socket give the keeper's PID. One `setns(2)` call on its
-//! pidfd enters all of its namespaces. The command then runs as a child in its own process group,
-//! so that `kill 0` cannot reach the caller.
+//! The peer credentials of the keeper's socket give the keeper's PID. One `setns(2)` call on the
+//! keeper's pidfd enters all of the world's namespaces. The command then runs as a child in its own
+//! process group, so that `kill 0` cannot reach the caller.
 //!
-//! On a terminal, the command's group becomes the foreground group, as under su(1), and only it
-//! receives keyboard signals. In a pipeline, it gets the terminal when it first tries to use it.
-//! When the command is stopped, the whole job stops.
+//! On a terminal, the command's process group becomes the foreground group, as under su(1), and no
+//! other group receives keyboard signals. In a pipeline, the command is given the terminal when it
+//! first tries to use it. When the command is stopped, the whole job stops.
 
 use std::ffi::OsString;
 use std::fs;
@@ -43,8 +43,8 @@ use crate::i18n::Message;
 /// The exit code for Terrarium's own failures, as in env(1).
 pub const FAILED: u8 = 125;
 
-/// Moves this single-threaded process into the namespaces of the world at `place`. Only its
-/// children will be in the world's PID namespace.
+/// Moves this single-threaded process into the namespaces of the world at `place`. The PID
+/// namespace is an exception: only the children of this process will be in it.
 pub fn join(place: &Place) -> Result<()> {
     // Otherwise processes inside could open this process's descriptors through /proc before exec.
     prctl::set_dumpable(false).when(|| "making this process non-dumpable")?;
@@ -68,8 +68,8 @@ pub fn join(place: &Place) -> Result<()> {
 
 /// Reopens the terminal and read-only input files through a read-only mount.
 ///
-/// Processes inside can use these streams as usual, but cannot write to an input file or change the
-/// mode of either with chmod(2).
+/// Processes in the world can use these streams as usual. They cannot write to an input file, and
+/// cannot change the mode of the terminal or the file with chmod(2).
 fn hold_streams_read_only() {
     // SAFETY: the descriptors are only inspected; a closed one results in an error.
     let streams = (0..3).map(|fd| unsafe { BorrowedFd::borrow_raw(fd) });
@@ -124,8 +124,8 @@ fn not_running(place: &Place) -> Error {
     Error::new(world.to_string(), Message::new(id).with("name", &place.name))
 }
 
-/// If the caller is the host's root, gives its pipes and a root-owned terminal to the world's root,
-/// so that they can be opened by a name such as `/dev/stderr`.
+/// If the caller is the host's root, makes the world's root the owner of the caller's pipes and of
+/// a root-owned terminal. The world can then open them by a name such as `/dev/stderr`.
 fn lend_streams() {
     for fd in (0..3).filter(|_| is_host_root()) {
         // SAFETY: the descriptor is not closed here; a closed one results in an error.
@@ -183,15 +183,16 @@ pub fn run(argv: &[OsString], dir: &Path, world: &str) -> Result<u8> {
 /// The process group of a child.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Group {
-    /// The child is in our group and receives keyboard signals directly.
+    /// The child is in our process group and receives keyboard signals directly.
     Ours,
-    /// The child has its own group, in the background.
+    /// The child has its own process group, in the background.
     Own,
-    /// The child has its own group, which is the terminal's foreground group.
+    /// The child has its own process group, which is the terminal's foreground group.
     Foreground,
 }
 
-/// Returns true if we may hand over the terminal. In a pipeline, other commands use it too.
+/// Returns true if we may hand over the terminal. We may not in a pipeline, because the other
+/// commands use the terminal too.
 fn has_terminal() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal() && holds_terminal()
 }
@@ -209,12 +210,12 @@ fn terminal() -> Option<BorrowedFd<'static>> {
 }
 
 /// Turns off the modes of full-screen programs: alternate screen, hidden cursor, bracketed paste,
-/// mouse reports and application keys. It enters the alternate screen first, because leaving it
-/// while on the main screen would move the cursor.
+/// mouse reports and application keys. The sequence enters the alternate screen first, because
+/// sending the code to leave it while on the main screen would move the cursor.
 const RESET_MODES: &str =
     "\x1b[?1049h\x1b[?1049l\x1b[?25h\x1b[?1;1000;1002;1003;1006;2004l\x1b>\x1b[0m";
 
-/// Restores the terminal's settings. With `plain`, also turns off the modes that a killed
+/// Restores the terminal's settings. If `plain` is true, also turns off the modes that a killed
 /// full-screen program may have left on.
 pub fn give_back(settings: Option<&Termios>, plain: bool) {
     let Some(terminal) = terminal() else { return };
@@ -225,13 +226,14 @@ pub fn give_back(settings: Option<&Termios>, plain: bool) {
 /// How long to wait for a terminal's reply. The terminal may be remote.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Discards the terminal's replies to queries from inside the world, which the outer shell would
-/// read as typed input.
+/// Discards the terminal's replies to queries from inside the world. The outer shell would
+/// otherwise read those replies as typed input.
 ///
-/// A terminal replies in order. So this moves the cursor to random positions, which no process
-/// inside could predict, asks for each position, and discards all input before the replies,
-/// including type-ahead. The last position is the bottom right corner, which gives the real size
-/// even if a process inside has changed the recorded one.
+/// A terminal replies in order. This function therefore moves the cursor to random positions, which
+/// no process in the world could predict, and asks the terminal to report each position. It
+/// discards all input that precedes the reports, including type-ahead. The last position is the
+/// bottom right corner, which gives the terminal's real size even if a process in the world has
+/// changed the recorded size.
 pub fn forget_answers() {
     // A dumb terminal does not reply, so discard only the input that is already waiting.
     let is_dumb = std::env::var_os("TERM").is_none_or(|term| term == "dumb");
@@ -331,7 +333,7 @@ pub fn prompt(machine: &str) -> String {
     format!("{machine}:$PWD# ")
 }
 
-/// Returns the `PATH` inside a world: the shims first, the caller's folders last.
+/// Returns the `PATH` for use inside a world. The shims come first and the caller's folders last.
 pub fn path() -> OsString {
     let mut path =
         format!("{}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:", shims::BIN)
@@ -388,8 +390,8 @@ fn forwarded() -> SigSet {
     ])
 }
 
-/// Runs `inside` in a child process and waits for it. Returns its exit code, or 128 plus the number
-/// of the signal that killed it.
+/// Runs the closure `inside` in a child process and waits for the child. Returns its exit code, or
+/// 128 plus the number of the signal that killed it.
 ///
 /// Signals are blocked here and forwarded to the child. When the child stops, this whole process
 /// group stops too, because the user's shell would hang otherwise. Afterwards the terminal is
@@ -422,7 +424,8 @@ fn wait_for(child: Pid, group: &mut Group) -> Result<u8> {
 }
 
 /// Handles a stopped child: stops this whole job and resumes the child when the job continues. If
-/// the child only needs the terminal and we have it, hands it over instead.
+/// the child stopped only because it needs the terminal, and we hold the terminal, hands the
+/// terminal over instead.
 fn stop_with(child: Pid, signal: Signal, group: &mut Group) {
     let asks = *group == Group::Own && matches!(signal, Signal::SIGTTIN | Signal::SIGTTOU);
     if !(asks && holds_terminal()) {
@@ -441,7 +444,8 @@ fn stop_with(child: Pid, signal: Signal, group: &mut Group) {
     let _ = kill(signal_target(child, *group), Signal::SIGCONT);
 }
 
-/// Returns the target for a keyboard signal: the child, or its group if it has its own.
+/// Returns the target for a keyboard signal: the child's process group if the child has its own,
+/// and otherwise the child itself.
 fn signal_target(child: Pid, group: Group) -> Pid {
     if group == Group::Ours { child } else { Pid::from_raw(-child.as_raw()) }
 }

@@ -32,12 +32,14 @@ use super::{Error, Result, While, code_of};
 /// The number of IDs that are mapped when subordinate IDs are available.
 pub(super) const RANGE: u32 = 65536;
 
-/// The host ID of root in a world that the host's root opened: the first of 65536 unused IDs.
+/// The host ID of the world's root user when the host's root opens the world. It is the first of
+/// 65536 unused IDs.
 ///
 /// SSSD assigns IDs up to 2000200000, and systemd gives containers IDs up to 1879048191. FreeIPA's
 /// subordinate IDs start at 2147483648.
 pub const NOBODYS: u32 = 2_100_000_000;
-/// The owner of a pinned working folder. The folder's mount maps this id, but the world does not.
+/// The owner of a pinned working folder (see `working_folder`). The folder's mount maps this ID,
+/// but the world's user namespace does not.
 pub(super) const PINNED_OWNER: u32 = NOBODYS + RANGE;
 
 /// How the ids of a new user namespace are mapped.
@@ -53,8 +55,8 @@ pub enum Ids {
     Mounts,
 }
 
-/// Runs `body` in a child process in the new namespaces `spaces`. With `ids`, the child also gets a
-/// new user namespace.
+/// Runs `body` in a child process, in the new namespaces that `spaces` selects. If `ids` is given,
+/// the child also gets a new user namespace.
 ///
 /// The caller must be single-threaded. The child is killed when the caller exits.
 pub fn in_namespaces(
@@ -92,8 +94,8 @@ pub fn become_root() -> Result<()> {
     set_pdeathsig(Signal::SIGKILL).when(becoming) // changing IDs has cleared it
 }
 
-/// Returns a user namespace that maps the [`NOBODYS`] range. An ID-mapped mount with it shows files
-/// of the host's root as owned by the world's root.
+/// Returns a user namespace that maps the [`NOBODYS`] range. On a mount that is ID-mapped through
+/// this namespace, files owned by the host's root appear to be owned by the world's root.
 pub fn nobodys() -> Result<OwnedFd> {
     // The child is killed long before the sleep ends.
     let child = in_namespaces(CloneFlags::empty(), Some(Ids::Mounts), || u8::from(sleep(60) == 0))?;
@@ -158,8 +160,8 @@ fn by_mappers(pid: Pid) -> io::Result<()> {
     if mapped { Ok(()) } else { Err(io::ErrorKind::PermissionDenied.into()) }
 }
 
-/// Returns a newuidmap(1) or newgidmap(1) command that maps 0 to `own`, and the IDs from 1 up to
-/// the caller's subordinate IDs.
+/// Returns a newuidmap(1) or newgidmap(1) command. The command maps ID 0 to the `own` argument, and
+/// maps IDs 1 and higher to the caller's subordinate IDs.
 fn mapper(pid: Pid, tool: &str, table: &str, own: u32) -> io::Result<Command> {
     let (start, count) = subordinate(table).ok_or(io::ErrorKind::NotFound)?;
     let mut command = Command::new(tool);
@@ -185,7 +187,7 @@ fn subordinate(table: &str) -> Option<(u32, u32)> {
 /// Returns true if an entry of `dir` belongs to one of the caller's subordinate IDs.
 ///
 /// That happens when a command in a world, such as `tar x`, gives a file to a user other than root.
-/// The caller cannot use or remove such a file outside.
+/// The caller cannot use or remove such a file outside the world.
 pub fn is_given_away(dir: &Path) -> bool {
     let found =
         fs::read_dir(dir).into_iter().flatten().filter_map(|entry| entry.ok()?.metadata().ok());

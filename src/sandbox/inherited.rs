@@ -38,8 +38,8 @@ pub fn pass() -> Result<()> {
             ));
         }
     }
-    // Only a limit of exactly 1 stops the kernel from running the core handler; 0 does not. The
-    // call fails if the hard limit is already 0.
+    // Only a limit of exactly 1 stops the kernel from running the core dump handler; a limit of 0
+    // does not. The call fails if the hard limit is already 0.
     let _ = setrlimit(Resource::RLIMIT_CORE, 1, 1);
     // SAFETY: the arguments are plain numbers; a null name requests an anonymous keyring. A failure
     // means that the kernel has no keyrings to hide.
@@ -55,7 +55,8 @@ pub fn close_the_rest() -> io::Result<()> {
     Ok(Errno::result(done).map(drop)?)
 }
 
-/// Closes all descriptors except `kept`, and redirects the standard streams to `/dev/null`.
+/// Closes all descriptors except those in `kept`, and redirects the standard streams to
+/// `/dev/null`.
 pub fn keep_only(mut kept: [RawFd; 2]) -> io::Result<()> {
     let nothing = File::options().read(true).write(true).open("/dev/null")?.into_raw_fd();
     kept.sort_unstable();

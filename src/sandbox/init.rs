@@ -30,7 +30,7 @@ pub fn become_init(
 ) -> Result<u8> {
     private_root::mount_proc(Path::new("/proc"))?;
     system_files::set_host_name(machines::HOME_MACHINE)?;
-    // Only `/sys/fs/aufs` is missing if this fails.
+    // If this fails, the only consequence is that `/sys/fs/aufs` is missing.
     let _ = system_files::add_aufs_to_sysfs();
     inherited::pass()?;
     let program =

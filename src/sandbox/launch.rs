@@ -1,18 +1,18 @@
 //! The outer stage: starts a world from the host.
 //!
-//! [`open`] forks the launcher and waits until the world's keeper is listening. Two channels
-//! connect the opener to the world:
+//! [`open`] forks the launcher and waits until the world's keeper is listening. The process that
+//! calls it is the *opener*. Two channels connect the opener to the world:
 //!
 //! * On the pipe `ready`, the stages write either `ready` or the reason why they failed.
 //! * The opener holds one end of the socket pair `alive`, and the guard and init watch for that end
-//!   to close. A pipe would not work here: a process inside could reopen the opener's end through
-//!   `/proc` and keep the world alive.
+//!   to close. A pipe would not work here: a process in the world could reopen the opener's end
+//!   through `/proc` and keep the world alive.
 //!
 //! The launcher stays in the host's namespaces as the *guard*. When the opener exits for any
-//! reason, the guard gives the world a moment to flush its journal, kills it, and removes what it
-//! left on the host: the folder of a temporary world, and root's cgroup. If the guard is killed,
-//! the world dies with it and the opener cleans up. If both are killed, only files remain, and the
-//! next start removes them.
+//! reason, the guard gives the world a moment to flush its journal and then kills the world. The
+//! guard also removes the folder of a temporary world and, if root opened the world, its cgroup. If
+//! the guard is killed, the world dies with it and the opener cleans up. If the guard and the
+//! opener are both killed, only files remain, and the next start removes them.
 
 use std::fs::File;
 use std::io::Read;
@@ -44,9 +44,9 @@ pub struct Spec {
     pub place: Place,
     /// The seed of everything random in the world.
     pub seed: u64,
-    /// The host folder that is writable inside, at the same path.
+    /// The host folder that the world can write to. It has the same path inside the world.
     pub work: Option<PathBuf>,
-    /// Host folders that are readable inside, at the same paths.
+    /// Host folders that the world can read. They have the same paths inside the world.
     pub see: Vec<PathBuf>,
 }
 
@@ -61,8 +61,8 @@ pub struct Opened {
 
 /// Opens a world and waits until its keeper listens.
 pub fn open(spec: &Spec) -> Result<Opened> {
-    // SAFETY: this process has one thread. The variable is set in the shell of a world without
-    // namespaces, where it refers to that other world's keeper.
+    // SAFETY: this process has one thread. The variable is set if we were started from the shell of
+    // a world without namespaces, and then refers to that other world's keeper.
     unsafe { std::env::remove_var("TERRARIUM_KEEPER") };
     old_layout::upgrade(&spec.place)?;
     let pair = socketpair(AddressFamily::Unix, SockType::Stream, None, SockFlag::SOCK_CLOEXEC);
@@ -75,7 +75,8 @@ pub fn open(spec: &Spec) -> Result<Opened> {
     wait_ready(spec, launcher, Some(alive), ready)
 }
 
-/// Opens a world on a host that refuses namespaces, which is enough for the Raft labs.
+/// Opens a world without namespaces, for a host that refuses them. Such a world is enough for the
+/// Raft labs.
 ///
 /// The keeper and the nodes run directly on the host and end with this process. `loopback` is the
 /// first three bytes of their addresses.
@@ -107,7 +108,7 @@ pub fn open_on_host(spec: &Spec, loopback: &str) -> Result<Opened> {
     wait_ready(spec, Pid::from_raw(keeper.id().cast_signed()), None, ready)
 }
 
-/// Reads from `ready` whether the world has started.
+/// Reads the pipe `ready` to learn whether the world has started.
 fn wait_ready(
     spec: &Spec,
     launcher: Pid,
@@ -155,8 +156,8 @@ fn report_failure(ready: RawFd, error: &Error) {
         unistd::write(unsafe { BorrowedFd::borrow_raw(ready) }, format!("{error}\n").as_bytes());
 }
 
-/// How long the world may take to exit after its opener, in milliseconds. This is longer than init
-/// waits for the keeper.
+/// How long the world may take to exit after its opener has exited, in milliseconds. This is longer
+/// than the time that init waits for the keeper.
 const EXIT_GRACE_MS: u16 = 1000;
 
 /// Starts the world, guards it until it ends, and returns its exit code.
@@ -181,7 +182,8 @@ fn launch(spec: &Spec, [alive, ready]: [RawFd; 2]) -> Result<u8> {
     watched.map(|()| code)
 }
 
-/// Waits until the world or the opener exits. In the second case, kills the world after a moment.
+/// Waits until the world or the opener exits. If the opener exits first, kills the world after a
+/// short grace period.
 fn watch(world: Pid, alive: BorrowedFd<'_>) -> Result<()> {
     let ends = enter::open_pid(world.as_raw())?;
     let ended = || PollFd::new(ends.as_fd(), PollFlags::POLLIN);
@@ -200,8 +202,8 @@ fn wait_for(fds: &mut [PollFd<'_>], at_most: PollTimeout) -> Result<()> {
     }
 }
 
-/// The maximum number of processes in a world, which contains a fork bomb. Linux 5.14 and later
-/// count them per user namespace.
+/// The maximum number of processes in a world. The limit stops a fork bomb. Linux 5.14 and later
+/// count processes per user namespace.
 const PROCESSES: u64 = 4096;
 
 fn outer_stage(spec: &Spec, channels: [RawFd; 2]) -> Result<Pid> {

@@ -1,7 +1,9 @@
-//! Writable overlayfs layers over the host's `/etc`, `/var` and `/usr/sbin`, one set per server.
+//! Writable overlayfs layers over the host's `/etc`, `/var` and `/usr/sbin`. Each server has its
+//! own layers.
 //!
 //! The outer stage mounts the layers of all servers when the world opens. A server cannot mount its
-//! own later, because that needs the host's bare directories, in which sockets would still work.
+//! own layers later, because it would need direct access to the host's directories, where the
+//! host's sockets would still accept connections.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -17,13 +19,13 @@ use super::{Result, While, is_host_root, machines};
 
 /// Host directories that get a layer, besides those returned by [`sbin_directories`].
 pub(super) const LAYERED: &[&str] = &["etc", "var"];
-/// Where the layers of server2 and up are mounted, in a folder per server.
+/// Where the layers of all servers except server1 are mounted, in one folder per server.
 pub(crate) const OTHER_SERVERS: &str = "/run/terrarium/layers";
-/// Directories that a new layer creates for itself. The host's directories of the same name would
+/// Directories that are created in each new layer. The host's directories of the same name would
 /// not be writable, because their owner is not mapped.
 const WRITABLE: &[&str] =
     &["var/lib/lxc", "var/lib/glusterd", "var/log/glusterfs", "var/cache", "var/spool"];
-/// Further such directories, which are created only if the host has them.
+/// Like `WRITABLE`, but each directory is created only if the host has it.
 const WRITABLE_IF_PRESENT: &[&str] = &[
     "etc/default",
     "etc/apt/sources.list.d",
@@ -33,9 +35,9 @@ const WRITABLE_IF_PRESENT: &[&str] = &[
 ];
 /// A tmpfs that holds the layers while they are built. No path leads to it afterwards.
 const SCRATCH: &str = ".layers";
-/// Where the layers saved in the world's folder are mounted meanwhile.
+/// Where the layers that are saved in the world's folder are mounted while the layers are built.
 const SAVED: &str = ".layers/kept";
-/// Larger files in the host's `/var` are not copied.
+/// Files in the host's `/var` that exceed this size are not copied.
 const MAX_COPY_BYTES: u64 = 1 << 16;
 
 /// One server's overlay of one host directory.
@@ -81,11 +83,12 @@ pub(super) fn sbin_directories() -> BTreeSet<PathBuf> {
 }
 
 /// Adds a layer over the host's `dir` for each server. The layers are saved in the world's folder,
-/// or kept in memory if its file system does not support overlayfs.
+/// or kept in memory if that folder's file system does not support overlayfs.
 ///
 /// The kernel does not let an ordinary user overlay a directory that has mounts below it. In that
 /// case the files in `dir` are copied, and its subdirectories get their own layers. Within `/var`,
-/// this is done only for the ancestors of [`WRITABLE`]; other such directories stay empty.
+/// this fallback applies only to the ancestors of [`WRITABLE`]; any other directory with mounts
+/// below it stays empty.
 fn add_layers(dir: &Path, layers: &mut Vec<Layer>) -> Result<()> {
     let relative = dir.strip_prefix("/").unwrap_or(dir);
     let name = relative.to_string_lossy().replace('/', "-");
@@ -129,10 +132,11 @@ fn copy(dir: &Path, to: &Path, subdirectories: &mut Vec<PathBuf>) {
     }
 }
 
-/// Mounts an overlay of `lower` whose changes go to `store`. `relative` is its final location.
-/// Returns the overlay and whether it is new.
+/// Mounts an overlay of `lower` whose changes go to `store`. `relative` is the overlay's final
+/// location. Returns the overlay and whether it is new.
 ///
-/// The world controls the contents of `upper`, so paths in it are used only while it is new.
+/// The world controls the contents of the directory `upper`, so paths in that directory are used
+/// only while the overlay is new.
 fn overlay(lower: &Path, relative: &Path, store: &Path) -> Result<(Tree, bool)> {
     let [upper, work] = ["upper", "work"].map(|name| store.join(name));
     make_dirs(&work)?;

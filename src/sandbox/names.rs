@@ -1,7 +1,7 @@
 //! Resolves the names that a user may give to a machine. A world has no DNS.
 //!
-//! A name is looked up in this order: an address in digits, a built-in name such as `server2`, this
-//! machine's `/etc/hosts`, and the current host names of the running servers.
+//! A name is tried in this order: as a numeric address, as a built-in name such as `server2`, as an
+//! entry in this machine's `/etc/hosts`, and as the current host name of a running server.
 
 use std::fs::File;
 use std::net::Ipv4Addr;
@@ -41,7 +41,7 @@ fn find_in_hosts(hosts: &str, host: &str) -> Option<Ipv4Addr> {
 /// Returns the host name of a running server.
 fn host_name(server: &str) -> Option<String> {
     let namespace = File::open(format!("/proc/{}/ns/uts", server::holder(server)?)).ok()?;
-    // A separate thread joins the namespace, so that the caller stays where it is.
+    // A separate thread joins the namespace, so that the calling thread stays in its own.
     let read = move || {
         setns(namespace, CloneFlags::CLONE_NEWUTS).ok()?;
         gethostname().ok()?.into_string().ok()

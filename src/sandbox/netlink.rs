@@ -31,7 +31,7 @@ pub(crate) enum Setting<'a> {
     HardwareAddress([u8; 6]),
     /// Adds the interface to the bridge with this index. Index 0 removes it from its bridge.
     Bridge(u32),
-    /// Moves the interface to the network namespace of this process.
+    /// Moves the interface to the network namespace of the process with this PID.
     NamespaceOf(i32),
     /// Moves the interface to the network namespace that this descriptor refers to.
     Namespace(BorrowedFd<'a>),

@@ -4,9 +4,9 @@
 //! `eth0` is on a bridge in a separate namespace, so that taking down server1's interface does not
 //! disconnect the other servers from each other.
 //!
-//! Server1 also answers for the Raft nodes, the link switch and the servers that have not been
-//! started yet. It does so through local routes, which `ip addr` does not show. A connection to an
-//! unused server is therefore refused at once instead of timing out.
+//! Server1 also holds the addresses of the Raft nodes, the link switch and the servers that have
+//! not been started yet. It holds them as local routes, which `ip addr` does not show. A connection
+//! to an unused server is therefore refused at once instead of timing out.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -27,7 +27,8 @@ const PREFIX: u8 = 16;
 
 /// Brings up the loopback interface and makes the addresses of all machines local.
 ///
-/// This is the whole network if the kernel has no veth or bridge support. It needs `CAP_NET_ADMIN`.
+/// If the kernel has no veth or bridge support, the world has no other network than this. The
+/// caller needs `CAP_NET_ADMIN`.
 pub async fn bring_up() -> Result<()> {
     let configure = || {
         let netlink = Netlink::open()?;
@@ -54,7 +55,7 @@ fn set_local(netlink: &Netlink, address: Ipv4Addr, is_local: bool) -> io::Result
     netlink.request(kind, flags, &body).map(drop)
 }
 
-/// Handles for configuring a network namespace from outside. They also keep it alive.
+/// Handles for configuring a network namespace from outside. They also keep the namespace alive.
 struct Namespace {
     file: File,
     netlink: Netlink,
@@ -66,11 +67,12 @@ impl Namespace {
     /// Opens the namespace of the calling thread.
     fn current() -> io::Result<Self> {
         for (setting, value) in [
-            // Announce the address when eth0 comes up, because server1 has answered for it so far.
+            // Announce the address when eth0 comes up, because until then server1 has answered ARP
+            // requests for that address.
             ("conf/default/arp_notify", "1"),
             // A server is the router of its containers.
             ("ip_forward", "1"),
-            // A new namespace inherits these from the host.
+            // A new namespace inherits the following settings from the host.
             ("conf/all/arp_ignore", "0"),
             ("conf/default/arp_ignore", "0"),
         ] {
@@ -84,7 +86,8 @@ impl Namespace {
         })
     }
 
-    /// Creates a namespace. A separate thread enters it, so that the caller stays where it is.
+    /// Creates a namespace. A separate thread enters it, so that the calling thread stays in its
+    /// own.
     fn create() -> io::Result<Self> {
         let create = || {
             unshare(CloneFlags::CLONE_NEWNET)?;
@@ -103,7 +106,7 @@ pub(crate) struct Network {
 }
 
 impl Network {
-    /// Creates the bridge and gives the current namespace, which is server1's, its `eth0`. Call
+    /// Creates the bridge and adds `eth0` to the current namespace, which belongs to server1. Call
     /// [`bring_up`] first.
     pub fn create() -> io::Result<Self> {
         let hub = Namespace::create()?;
@@ -151,15 +154,15 @@ impl Network {
         Ok(())
     }
 
-    /// Makes a stopped server ignore `ping`. It still refuses connections, so that clients notice
-    /// the failure at once.
+    /// Makes a stopped server ignore `ping`. The server still refuses connections, so that clients
+    /// notice the failure at once.
     pub fn power_off(&self, server: &str) {
         if let Some(mut file) = self.servers.get(server).and_then(|it| it.ignore_ping.as_ref()) {
             let _ = file.write_all(b"1");
         }
     }
 
-    /// Routes the containers of each server N, 10.0.(2+N).0/24, through that server.
+    /// Adds a route to each server's containers. Server N is the gateway for 10.0.(2+N).0/24.
     ///
     /// The kernel deletes these routes when `eth0` goes down, so call this periodically.
     pub fn add_container_routes(&self) {

@@ -24,14 +24,17 @@ use crate::sys::{self, Of};
 
 /// Appended to the name of a version 1 folder that could not be merged.
 const LEFTOVER: &str = "version-1";
-/// In a server's stored folder: lists its bricks that are in a folder of server1, one per line.
+/// The file in a server's stored folder that lists, one per line, the server's bricks that are
+/// stored in a folder of server1.
 const SHARED_BRICKS: &str = "shared-bricks";
-/// In a server's stored folder: the `/etc/hosts` that it shared with server1.
+/// The file in a server's stored folder that holds the `/etc/hosts` that the server used to share
+/// with server1.
 const SHARED_HOSTS: &str = "shared-hosts";
 /// How many levels of `/mnt` are searched for mount points.
 const MOUNT_POINT_DEPTH: usize = 3;
 
-/// Converts a version 1 world folder. Does nothing to a later one. The caller holds its lock.
+/// Converts a version 1 world folder, and leaves a folder of a later version unchanged. The caller
+/// must hold the world's lock.
 ///
 /// A version 1 world could write to its whole folder, so symbolic links are never followed.
 pub(super) fn upgrade(place: &Place) -> Result<()> {
@@ -50,7 +53,7 @@ fn move_folders(place: &Place) -> io::Result<()> {
     let keeper = create_dir(disk.join("keeper"))?;
     let mut moves = vec![(disk.join("nodes"), keeper.join("nodes"))];
     for name in machines::servers().filter(|name| is_real_dir(&disk.join(name))) {
-        // It holds only the PID files of processes that no longer exist.
+        // This folder holds only the PID files of processes that no longer exist.
         let pid_files = disk.join(&name).join("gluster-run");
         if is_real_dir(&pid_files) {
             id_map::remove_tree(&pid_files)?;
@@ -89,7 +92,7 @@ fn merge(from: &Path, to: &Path) -> io::Result<()> {
         for entry in fs::read_dir(from)?.collect::<io::Result<Vec<_>>>()? {
             merge(&entry.path(), &to.join(entry.file_name()))?;
         }
-        // This fails if an entry had to stay.
+        // This fails if an entry could not be moved.
         let _ = fs::remove_dir(from);
     }
     Ok(())
@@ -101,7 +104,7 @@ fn set_aside(path: &Path) -> io::Result<()> {
         return Ok(());
     }
     let kept = path.with_extension(LEFTOVER);
-    // This does nothing unless that name is taken.
+    // This does nothing unless a file with the new name already exists.
     mounts::move_aside(&kept);
     fs::rename(path, &kept)?;
     eprintln!("{}", Message::new("sandbox-migration-leftover").with("folder", kept.display()));
@@ -121,7 +124,8 @@ fn give_to_world(top: &Path) -> io::Result<()> {
             copy_trusted_attributes(&path)?;
         }
         lchown(&path, shift(found.uid()), shift(found.gid()))?;
-        // Version 1 had no layers. Those of a later version already have the right owners.
+        // Version 1 had no layers. Layers that a later version created already have the right
+        // owners.
         if found.is_dir() && path != top.join("layers") {
             for entry in fs::read_dir(&path)? {
                 pending.push(entry?.path());

@@ -43,9 +43,9 @@ use crate::sys::{self, Of};
 #[derive(Debug)]
 pub struct Root<'a> {
     pub place: &'a Place,
-    /// The host folder that is writable inside, at the same path.
+    /// The host folder that the world can write to. It has the same path inside the world.
     pub work: Option<&'a Path>,
-    /// Host folders that are readable inside, at the same paths.
+    /// Host folders that the world can read. They have the same paths inside the world.
     pub see: &'a [PathBuf],
     /// If the host's root opens the world, a user namespace with the world's IDs (see [`id_map`]).
     pub owner: Option<&'a OwnedFd>,
@@ -80,14 +80,16 @@ const STORED: &[(&str, &str, u64)] = &[
     ("mnt", "/mnt", libc::MOUNT_ATTR_NODEV),
     ("srv", "/srv", libc::MOUNT_ATTR_NODEV),
 ];
-/// Directories in the layers that are covered with an empty tmpfs: mail and homes in `/var`, and
-/// the settings of the real LXC and GlusterFS, so that installing those does not affect a world.
+/// Directories in the layers that are covered with an empty tmpfs. They hold mail and home
+/// directories in `/var`, or the settings of the real LXC and GlusterFS. Hiding those settings
+/// means that installing either program on the host does not affect a world.
 const HIDDEN: &[&str] =
     &["/etc/lxc", "/etc/glusterfs", "/var/home", "/var/roothome", "/var/mail", "/var/spool/mail"];
 /// Paths that all servers share, besides those that come from the host.
 const SHARED: &[&str] = &["/dev", "/proc", "/run/terrarium", "/tmp"];
 
-/// Everything that is taken from the host before its file system is left.
+/// All the mounts and links that are taken from the host before this process leaves the host's file
+/// system.
 #[derive(Default)]
 struct Parts {
     /// Read-only program directories, with their mount points.
@@ -102,8 +104,8 @@ struct Parts {
 }
 
 impl Root<'_> {
-    /// Builds the root file system and switches to it, which makes the host's unreachable. Returns
-    /// the socket on which the keeper will listen.
+    /// Builds the root file system and switches to it, which makes the host's file system
+    /// unreachable. Returns the socket on which the keeper will listen.
     ///
     /// The process must have its own mount namespace and be PID 1 of a PID namespace.
     pub fn enter(&self) -> Result<OwnedFd> {
@@ -118,14 +120,15 @@ impl Root<'_> {
         tmpfs(&scratch, "mode=755")?;
         chdir(&scratch).when(|| format!("entering {}", scratch.display()))?;
         parts.layers = layers::build(self.place)?;
-        // The kernel allows a new /proc only while the host's is still visible.
+        // The kernel allows mounting a new /proc only while the host's /proc is still visible.
         make_dir(Path::new("proc"), 0o555)?;
         mount_proc(Path::new("proc"))?;
         let proc = Tree::take(Path::new("proc"), 0)?;
 
         self.take_root()?.make_root(Path::new("new"))?;
         assemble(&parts)?;
-        // Mounted last, so that a planted link cannot lead the steps above through /proc/self/fd.
+        // Mount /proc last, so that a planted link cannot redirect the steps above through
+        // /proc/self/fd.
         proc.put_over(Path::new("/proc"))?;
         Ok(socket)
     }
@@ -190,21 +193,23 @@ impl Root<'_> {
         for socket in sockets(&parts.folders) {
             trees.push((Tree::take(Path::new("/dev/null"), READ_ONLY | TAME)?, socket));
         }
-        // Nested folders are mounted after their parents. This keeps a virtual environment in the
-        // working folder read-only, which matters because its programs also run outside.
+        // Nested folders are mounted after their parents. A virtual environment inside the working
+        // folder therefore stays read-only, which matters because the user also runs its programs
+        // on the host.
         trees.sort_by(|(_, one), (_, other)| one.cmp(other));
         Ok(())
     }
 
-    /// Takes the working folder and, as separate mounts, the directories between it and each
-    /// `read_only` folder inside it. A plain directory could be renamed and replaced, along with
-    /// the read-only folder below it, but a mount point cannot.
+    /// Takes the working folder. Each directory between the working folder and a `read_only` folder
+    /// inside it is taken as a separate mount. A plain directory could be renamed and replaced,
+    /// along with the read-only folder below it, but a mount point cannot.
     fn take_work(&self, work: &Path, read_only: &[PathBuf]) -> Result<Vec<(Tree, PathBuf)>> {
         let ancestors = read_only.iter().flat_map(|folder| folder.ancestors().skip(1));
         let folders: BTreeSet<&Path> =
             ancestors.filter(|folder| folder.starts_with(work)).chain([work]).collect();
         let take = |folder: &Path| {
-            // Start at the current directory, because its path may lead elsewhere by now.
+            // Start at the current directory, because the working folder's path may lead elsewhere
+            // by now.
             let relative = Path::new(".").join(folder.strip_prefix(work).unwrap_or(folder));
             let tree = Tree::take(&relative, TAME)?;
             self.owner.map_or(Ok(()), |owner| tree.map_ids(owner)).map_err(|reason| {
@@ -218,7 +223,7 @@ impl Root<'_> {
 }
 
 /// Takes the host's program directories. The entries of `/opt` are taken one by one, so that each
-/// server can add its own.
+/// server can add entries of its own.
 fn take_programs(parts: &mut Parts) -> Result<()> {
     let optional = fs::read_dir("/opt").into_iter().flatten().flatten();
     let optional = optional.map(|entry| Path::new("/opt").join(entry.file_name()));
@@ -232,15 +237,15 @@ fn take_programs(parts: &mut Parts) -> Result<()> {
     Ok(())
 }
 
-/// Returns the folders on `PATH` that are not visible anyway, such as `~/bin`. Leaves out any
-/// folder that contains the home directory.
+/// Returns the folders on `PATH` that the world would not otherwise see, such as `~/bin`. Leaves
+/// out any folder that contains the home directory.
 fn extra_path_folders() -> BTreeSet<PathBuf> {
     let is_visible = |folder: &Path| {
         let mut tops = PROGRAMS.iter().chain(layers::LAYERED).chain(&["/opt"]);
         tops.any(|top| folder.starts_with(Path::new("/").join(top)))
     };
     let home = std::env::var_os("HOME").map(PathBuf::from).unwrap_or_default();
-    // An empty entry in PATH means the current directory, but must not expose it.
+    // An empty entry in PATH means the current directory, which must not become visible that way.
     let here = std::env::current_dir().unwrap_or_default();
     let skip = |folder: &PathBuf| is_visible(folder) || home.starts_with(folder) || *folder == here;
     let folders = allowed_folders::on_path().into_iter().filter(|folder| !skip(folder));
@@ -282,7 +287,7 @@ fn assemble(parts: &Parts) -> Result<()> {
         tmpfs(Path::new(dir), mode)?;
     }
     for (tree, at) in &parts.others {
-        // Never rename anything inside a folder of the user's.
+        // Never rename anything inside one of the user's folders.
         let is_nested = parts.folders.iter().any(|folder| at != folder && at.starts_with(folder));
         if is_nested { tree.put(at) } else { tree.put_over(at) }?;
     }

@@ -1,6 +1,6 @@
-//! Finds out what the host allows by trying it. Each probe runs in its own child process
-//! (`terrarium probe NAME`), because some systems allow creating a namespace but refuse to mount in
-//! it.
+//! Finds out what the host allows by trying each operation. Each probe runs in its own child
+//! process (`terrarium probe NAME`), because some systems allow creating a namespace but refuse to
+//! mount in it.
 
 use std::fs;
 use std::path::Path;

@@ -51,8 +51,8 @@ const MODES: &[(i64, usize)] = &[
     (SYS_FCHMODAT2, 2),
     (libc::SYS_mknodat, 2),
 ];
-/// Calls that set a mode if they create the file, with the index of the flags argument. The mode is
-/// the next argument.
+/// Calls that set a mode if they create the file, with the index of the flags argument. The mode
+/// argument follows the flags.
 const OPENS: &[(i64, usize)] = &[
     #[cfg(target_arch = "x86_64")]
     (libc::SYS_open, 1),
@@ -144,7 +144,8 @@ fn load(offset: usize) -> sock_filter {
     line(BPF_LD | BPF_W | BPF_ABS, u32::try_from(offset).unwrap_or(0), 0, 0)
 }
 
-/// Skips `holds` instructions if the comparison is true, and `fails` instructions otherwise.
+/// Builds a conditional jump. The `holds` argument is the number of instructions to skip if the
+/// comparison is true, and `fails` is the number to skip otherwise.
 fn jump(comparison: u32, with: u32, holds: u8, fails: u8) -> sock_filter {
     line(BPF_JMP | comparison | BPF_K, with, holds, fails)
 }

@@ -22,7 +22,8 @@ use crate::i18n::Message;
 
 /// The servers' stored folders, as seen inside the world.
 const STORED: &str = "/run/terrarium/world/servers";
-/// Holds one file per server that has been started, containing the PID of its holder.
+/// The folder with one file for each server that has been started. The file contains the PID of the
+/// server's holder process.
 const HOLDERS: &str = "/run/terrarium/holders";
 /// The folder below a server's stored folder that is its `/`.
 const ROOT_FOLDER: &str = "root";
@@ -38,7 +39,7 @@ const OWN_FOLDERS: &[(&str, &str)] = &[
 ];
 /// Contains a file for each unit that `systemctl disable` has disabled on this server.
 pub(crate) const DISABLED_UNITS: &str = "/var/lib/terrarium/disabled";
-/// Exists once the server's layer over `/etc` has its initial files.
+/// A marker file that exists once the server's layer over `/etc` has its initial files.
 const CONFIGURED: &str = "/etc/.terrarium";
 
 /// Returns the folder in which a server's files are stored.
@@ -73,19 +74,20 @@ pub fn become_server(name: &str) -> Result<()> {
         }
         system_files::write(CONFIGURED, "")?;
     }
-    // The quick start guide expects this folder. The user may have put something else there.
+    // The GlusterFS quick start guide expects this folder. The user may have put something else
+    // there.
     let _ = fs::create_dir_all("/data/brick1");
     system_files::link_mount_helpers()?;
     system_files::set_host_name(name)?;
     lock_mounts()?;
-    // Only `/sys/fs/aufs` is missing if this fails.
+    // If this fails, the only consequence is that `/sys/fs/aufs` is missing.
     let _ = system_files::add_aufs_to_sysfs();
     make_dirs(Path::new(HOLDERS))?;
     system_files::write(&format!("{HOLDERS}/{name}"), &std::process::id().to_string())
 }
 
-/// Removes from this namespace the copies of everything that was mounted on server1 after the
-/// world opened. The kernel refuses to unmount the rest, because those mounts are locked.
+/// Unmounts this namespace's copies of the mounts that were made on server1 after the world opened.
+/// The kernel refuses to unmount the older mounts, because they are locked.
 fn detach_user_mounts() {
     let targets = mounts::table().into_iter().rev().map(|mount| mount.target);
     for target in targets.filter(|target| target.parent().is_some() && target != Path::new("/proc"))
@@ -132,8 +134,9 @@ fn switch_root(name: &str, stored: &Path) -> Result<()> {
 
 /// Locks all mounts of this namespace, so that `umount` cannot remove them, as on server1.
 ///
-/// The kernel locks mounts when it copies them between user namespaces. So this joins a copy that
-/// was made in a child user namespace, and then copies that back.
+/// The kernel locks mounts when it copies them between user namespaces. This function therefore
+/// joins a copy of the mount namespace that was made in a child user namespace, and then copies
+/// that namespace back into the original user namespace.
 fn lock_mounts() -> Result<()> {
     let spaces = CloneFlags::CLONE_NEWUSER | CloneFlags::CLONE_NEWNS;
     // The child is killed long before the sleep ends.

@@ -1,7 +1,8 @@
 //! Determines which server each process runs on, and shows a server only its own processes.
 //!
-//! A process belongs to the server whose UTS namespace it is in. A process with another UTS
-//! namespace, such as one in a container, belongs to the same server as its parent.
+//! A process belongs to the server whose UTS namespace it is in. A process that is not in any
+//! server's UTS namespace, such as a process in a container, belongs to the same server as its
+//! parent.
 
 use std::collections::HashMap;
 use std::fs;

@@ -20,7 +20,8 @@ const COMMANDS: &[&str] = &[
     "lxc-unshare lxc-update-config lxc-usernsexec lxc-wait",
 ];
 
-/// Returns the names in [`BIN`]. Each is a link to this program, which is in the same folder.
+/// Returns the command names in [`BIN`]. Each is a link to this program's binary, which is also in
+/// that folder.
 pub fn commands() -> impl Iterator<Item = &'static str> {
     COMMANDS.iter().flat_map(|line| line.split(' '))
 }

@@ -23,7 +23,8 @@ pub(crate) const DEVICE: &str = "/dev/sdb1";
 pub(crate) const SIZE: u64 = 1 << 30;
 /// The folder with the disk's contents, below the server's stored folder.
 const CONTENTS: &str = "sdb1";
-/// The extended attribute of that folder from which bricks learn the size, in decimal bytes.
+/// The extended attribute of the `CONTENTS` folder that holds the disk's size in bytes, as a
+/// decimal number. Bricks read it.
 const SIZE_ATTRIBUTE: &str = "user.terrarium.disk-size";
 
 /// The file system that `mkfs` created on the disk.
@@ -34,7 +35,8 @@ pub(crate) struct FileSystem {
     pub size: u64,
     pub uuid: String,
     pub label: Option<String>,
-    /// Where it was last mounted, unless it has been unmounted since. Used to reopen a world.
+    /// Where the disk was last mounted, or `None` if it has been unmounted since. A reopened world
+    /// mounts the disk there again.
     pub mounted_at: Option<PathBuf>,
 }
 
@@ -47,7 +49,8 @@ pub(crate) struct Mounted {
     pub size: u64,
 }
 
-/// Returns true if `path` names the disk. Guides use the names of several kinds of virtual machine.
+/// Returns true if `path` names the disk. Several names are accepted, because the device name in a
+/// guide depends on the kind of virtual machine that it uses.
 pub(crate) fn is_device(path: &str) -> bool {
     ["/dev/sdb", "/dev/vdb", "/dev/xvdb"].contains(&path.strip_suffix('1').unwrap_or(path))
 }

@@ -42,7 +42,7 @@ pub(super) fn create_directories(server: &str) -> Result<()> {
     ["/run/lock", "/run/gluster"].iter().try_for_each(|dir| make_dirs(Path::new(dir)))?;
     write(SERVER_NAME_FILE, server)?;
     for dir in ["/home", "/opt"] {
-        // The user may have replaced it with a file or a link.
+        // The user may have replaced the directory with a file or a link.
         let _ = fs::create_dir(dir);
     }
     Ok(())
@@ -108,7 +108,7 @@ pub(super) fn read_small_file(path: impl AsRef<Path>) -> Option<String> {
 /// Adds `/sys/fs/aufs` by covering `/sys/fs` with a tmpfs.
 ///
 /// This must run in the inner user namespace. The kernel lets a container mount its own sysfs only
-/// if no locked mount covers a part of the existing one.
+/// if no locked mount covers a part of the existing sysfs.
 pub(super) fn add_aufs_to_sysfs() -> Result<()> {
     let visible = SYS_FS.iter().map(Path::new);
     let visible: Vec<_> = visible.filter_map(|at| Some((Tree::take(at, 0).ok()?, at))).collect();

@@ -1,10 +1,11 @@
 //! Chooses the host folder that `terrarium run` lets a world write to.
 //!
-//! The files that root's world creates belong to root, so other users must not be able to reach
-//! them. A folder with mode 0700 is not enough by itself: inside the world, root owns that folder
-//! and could open it with `chmod`. While the world runs, such a folder is therefore *pinned*. Its
-//! owner becomes an id that does not exist in the world, and an ACL gives root access. Root can
-//! then write there, but cannot change the folder's mode, owner or ACL.
+//! When root opens a world, the files that the world creates belong to root, so other users must
+//! not be able to reach them. A folder with mode 0700 is not enough by itself: inside the world,
+//! root owns that folder and could make it accessible with `chmod`. While the world runs, such a
+//! folder is therefore *pinned*: its owner becomes an ID that does not exist in the world, and an
+//! ACL gives root access. Root can then write there, but cannot change the folder's mode, owner or
+//! ACL.
 
 use std::ffi::CStr;
 use std::fs::{File, Permissions};
@@ -22,14 +23,16 @@ const ACCESS_ACL: &CStr = c"system.posix_acl_access";
 /// A host folder that a world may write to. Keep this value until the world has ended.
 pub(crate) struct WorkingFolder {
     pub path: PathBuf,
-    /// True if other users can reach what root's world writes. Only `--write` allows this.
+    /// True if root opened the world and other users can reach the files that it writes. Only
+    /// `--write` allows this.
     pub is_exposed: bool,
     _pin: Option<Pin>,
 }
 
 impl WorkingFolder {
-    /// Checks `folder` and makes it the current directory, from which the sandbox takes it.
-    /// `explicit` means that the user named the folder and accepts that others can enter it.
+    /// Checks `folder` and makes it the current directory, because the sandbox mounts the working
+    /// folder from there. `explicit` is true if the user named the folder and so accepts that other
+    /// users can enter it.
     pub fn enter(folder: &Path, explicit: bool) -> Result<Self, Unsafe> {
         let path = allowed_folders::writable(folder)?;
         std::env::set_current_dir(&path).map_err(Unsafe::Unreadable)?;
@@ -50,15 +53,17 @@ impl WorkingFolder {
 }
 
 fn can_map_ids(folder: &Path) -> bool {
-    // If there are no namespaces at all, opening the world reports that with a better remedy.
+    // If the host has no namespaces at all, the later attempt to open the world reports that
+    // problem and gives a better remedy.
     match (Tree::take(folder, TAME), id_map::nobodys()) {
         (Ok(tree), Ok(namespace)) => tree.map_ids(&namespace).is_ok(),
         _ => true,
     }
 }
 
-/// A pinned folder. Each user of the pin holds a shared lock, and the last one restores the folder.
-/// If the program is killed, the folder stays closed to others and the next run restores it.
+/// A pinned folder. Each process that uses the pin holds a shared lock, and the last one to finish
+/// restores the folder. If the program is killed, the folder stays closed to other users and the
+/// next run restores it.
 struct Pin(File);
 
 impl Pin {

@@ -58,7 +58,7 @@ pub fn all() -> Result<Vec<Place>> {
     Ok(stored_in(&state_dir()?))
 }
 
-/// Returns the worlds of lectures, which are stored separately with their own progress.
+/// Returns the worlds of `terrarium demo`, which are stored separately with their own progress.
 pub fn of_lectures() -> Result<Vec<Place>> {
     Ok(stored_in(&state_dir()?.join("demo/terrarium")))
 }
@@ -102,9 +102,9 @@ impl Place {
         self.dir.join("disk")
     }
 
-    /// Creates the keeper's folder for a world that runs directly on the host. No sandboxed world
-    /// may ever have seen this folder, because a keeper restarts the processes that it finds
-    /// recorded there.
+    /// Creates the keeper's folder for a world that runs directly on the host. The folder must
+    /// never have been visible to a sandboxed world, because a keeper restarts the processes that
+    /// are recorded there.
     pub fn on_host(&self) -> Result<PathBuf> {
         let own = self.dir.join("host");
         fs::create_dir_all(own.join("log")).when(|| format!("creating {}", own.display()))?;
@@ -133,7 +133,8 @@ impl Place {
         let _ = fs::remove_file(self.socket());
         let socket = socket(AddressFamily::Unix, SockType::Stream, SockFlag::SOCK_CLOEXEC, None)
             .when(making)?;
-        // A path through the descriptor always fits in a socket address.
+        // Use a path through the descriptor, because it is always short enough for a socket
+        // address.
         let dir = File::open(&self.dir).when(making)?;
         let name = format!("/proc/self/fd/{}/keeper.sock", dir.as_raw_fd());
         UnixAddr::new(name.as_str())
@@ -161,9 +162,9 @@ impl Place {
         Ok(lock)
     }
 
-    /// Takes the lock, creating the folder if necessary. Other processes treat a free lock as a
-    /// dead world, so a new lock file is locked before it gets its name. If another process removes
-    /// the folder in between, the steps are repeated.
+    /// Takes the lock, creating the folder if necessary. Other processes assume that a world is
+    /// dead if its lock is free, so a new lock file is locked before it gets its final name. If
+    /// another process removes the folder in between, the steps are repeated.
     fn lock(&self) -> Result<Flock<File>> {
         let path = self.dir.join("lock");
         loop {
@@ -191,7 +192,8 @@ impl Place {
         let own = self.dir.join(format!("lock.{}", std::process::id()));
         let lock = Flock::lock(File::create(&own)?, TAKE).map_err(|(_, e)| e)?;
         let linked = fs::hard_link(&own, path);
-        // On NFS, removing an open file leaves a hidden entry, so move it out of the folder first.
+        // On NFS, removing an open file leaves a hidden entry, so move the file out of the folder
+        // first.
         let moved = self.dir.with_file_name(format!(".{}.new.{}", self.name, std::process::id()));
         fs::rename(&own, &moved).and_then(|()| fs::remove_file(&moved))?;
         linked.map(|()| lock)
@@ -219,8 +221,9 @@ impl Place {
         self.remove()
     }
 
-    /// Removes the world's folder. The lock goes last, because a folder without one has no owner.
-    /// Files that belong to mapped ids are removed as their owner.
+    /// Removes the world's folder. The lock file is removed last, because no process owns a folder
+    /// without a lock file. Files that belong to mapped IDs are removed by a process that runs as
+    /// their owner.
     pub fn remove(&self) -> Result<()> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().filter_map(io::Result::ok);
         for entry in entries.filter(|entry| entry.file_name() != "lock") {
@@ -236,7 +239,8 @@ impl Place {
             let _ = fs::remove_file(moved);
         }
         match fs::remove_dir(&self.dir) {
-            // The guard has removed it already, or another process has just claimed the name.
+            // The guard has already removed the folder, or another process has just claimed the
+            // name.
             Err(e)
                 if matches!(
                     e.kind(),
@@ -257,7 +261,7 @@ impl Place {
                     let _ = self.remove();
                 }
             }
-            // It is being created or removed. This succeeds only if it is empty.
+            // The folder is being created or removed. `remove_dir` succeeds only if it is empty.
             Err(_) => drop(fs::remove_dir(&self.dir)),
         }
     }

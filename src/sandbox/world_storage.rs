@@ -1,8 +1,9 @@
 //! Chooses the file system on which worlds are stored.
 //!
 //! Bricks need extended attributes, and overlayfs needs the flags of renameat2(2). If the state
-//! folder lacks either, as NFS does, new worlds go to a private folder in `/var/tmp`. Progress,
-//! essays and settings stay in the state folder, and so do worlds that already exist there.
+//! folder's file system lacks either, as NFS does, new worlds go to a *local store*: a private
+//! folder in `/var/tmp`. Progress, essays and settings stay in the state folder, and so do worlds
+//! that already exist there.
 
 use std::fs::{self, DirBuilder, File};
 use std::os::fd::AsRawFd;
@@ -26,15 +27,15 @@ fn local_store(state: &Path) -> PathBuf {
     local_root().join(format!("{id:016x}"))
 }
 
-/// Returns true if the local root is a folder that only this user controls. Anyone can create
-/// names in `/var/tmp`, so it could also be another user's folder or link.
+/// Returns true if `local_root` is a folder that only this user controls. Anyone can create names
+/// in `/var/tmp`, so that path could also be another user's folder or link.
 fn is_local_root_ours() -> bool {
     local_root().symlink_metadata().is_ok_and(|found| {
         found.is_dir() && found.uid() == geteuid().as_raw() && found.mode() & 0o077 == 0
     })
 }
 
-/// Returns the folders that can contain worlds of the state folder `state`.
+/// Returns the folders in which the worlds that belong to the state folder `state` may be stored.
 pub(super) fn stores(state: &Path) -> Vec<PathBuf> {
     let local = is_local_root_ours().then(|| local_store(state));
     [state.join("worlds")].into_iter().chain(local.filter(|store| store.is_dir())).collect()

@@ -19,7 +19,7 @@ pub fn say(text: &str) {
 }
 
 /// Returns the messages in the user's language. Inside a world there are no saved settings, so the
-/// environment decides.
+/// environment determines the language.
 pub fn texts() -> &'static Texts {
     static TEXTS: LazyLock<Texts> = LazyLock::new(|| {
         if std::env::var_os("TERRARIUM_WORLD").is_some() {

@@ -2,8 +2,8 @@
 
 use std::net::TcpListener;
 
-/// Reserves a network `127.x.y` against other tests and other test runs. The process that holds
-/// port 7399 in a network owns it until that process exits.
+/// Reserves a network `127.x.y`, so that other tests and other test runs do not use it. A process
+/// owns a network by holding port 7399 in it, and keeps the network until it exits.
 pub fn own() -> String {
     let start = std::process::id() as usize;
     // 127.77.x.x is reserved for worlds.

@@ -1,4 +1,4 @@
-//! The command surface of each release, as shell scripts of named checks.
+//! Checks that each release's commands still work, using shell scripts of named checks.
 
 use std::fs;
 
@@ -20,7 +20,8 @@ fn check(release: &str, section: &str) {
         "raft" => home.terrarium(["run", "--nodes", "3", "--seed", "1", "--", "bash"]),
         _ => home.terrarium(["run", "--seed", "1", "--", "bash"]),
     };
-    // A file keeps the script's text out of the command lines that the checks search.
+    // Run the script from a file, so that its text does not appear in the command lines that the
+    // checks search.
     fs::write(home.work().join("check.sh"), script).unwrap();
     command.arg("check.sh").env("T", home.terrarium([""]).get_program());
     let output = command.env("F", home.path().join("fixtures")).output().unwrap();

@@ -96,7 +96,7 @@ fn an_image_becomes_a_union_of_its_layers() {
     check(script, expected, &["docker save", "neither index.json"]);
 }
 
-/// These are the directories and configs that `lxc-copy -s` of the first release wrote.
+/// Uses the directories and configs that `lxc-copy -s` wrote in the first release.
 #[test]
 fn snapshot_clones_of_the_first_release_start() {
     let script = r#"

@@ -10,13 +10,14 @@ mod network;
 
 /// The program under test.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_terrarium");
-/// Stands for the pool's folder in transcripts. It has the same length, so tables stay aligned.
+/// Replaces the path of the pool's folder in transcripts. Both paths have the same length, so
+/// tables stay aligned.
 const SHOWN: &str = "/tmp/golden";
 
 /// The servers `server1` to `server4`. Dropping the pool kills their processes.
 pub struct Pool {
     root: PathBuf,
-    /// The first three bytes of their addresses.
+    /// The first three bytes of the servers' addresses.
     loopback: String,
 }
 

@@ -21,8 +21,8 @@ fn shell_in_a_folder() -> Session {
     session
 }
 
-/// The exit code is 128 plus the signal, the outer shell gets its terminal back, and its loop
-/// stops.
+/// The exit code is 128 plus the signal number, the outer shell gets its terminal back, and a loop
+/// in that shell stops.
 #[test]
 fn ctrl_c_reaches_the_command() {
     let mut session = shell_in_a_folder();
@@ -75,8 +75,8 @@ fn run_restores_the_terminal() {
     Session::start(&["run", "--apart", "--", "sh", "-c", &leaves]).ends(0);
 }
 
-/// A program inside can write to the terminal by any of its names, but cannot change its owner or
-/// permissions.
+/// A program in the world can write to the terminal by any of the terminal's names, but cannot
+/// change the terminal's owner or permissions.
 #[test]
 fn the_terminal_cannot_be_given_to_other_users() {
     let mut session = shell_in_a_folder();
@@ -96,8 +96,8 @@ fn the_terminal_cannot_be_given_to_other_users() {
     ));
 }
 
-/// The terminal's replies to a program inside do not become input outside, and its size is
-/// restored. (A late reply is echoed before the prompt.)
+/// The terminal's replies to a program in the world do not become input to the outer shell, and the
+/// terminal's size is restored. (A late reply is echoed before the prompt.)
 #[test]
 fn terminal_replies_do_not_leak_to_the_outer_shell() {
     let mut session = shell_in_a_folder();
@@ -223,8 +223,8 @@ fn where_namespaces_are_refused(session: &mut Session, command: &str) {
     session.types(&format!("unshare -Ur sh -c '{limit}; exec {PROGRAM} {command}'\r"));
 }
 
-/// Without a sandbox no lab runs, unless the user passes `--loopback`. Then Raft labs run, even two
-/// at once, but the other labs still do not.
+/// Without a sandbox no lab runs, unless the user passes `--loopback`. With that option, Raft labs
+/// run, even two at once, but the other labs still do not.
 #[test]
 fn labs_need_a_sandbox_unless_loopback_is_allowed() {
     let mut session = shell_in_a_folder();

@@ -92,7 +92,8 @@ fn a_watcher_does_not_change_the_order() {
     assert_eq!(done, ["saves 5 n2", "answers n2", "saves 6 n3", "answers n3, reported"]);
 }
 
-/// There are twenty heartbeats a second. Only the first, and any that differs, is reported.
+/// There are twenty heartbeats a second. A heartbeat is reported only if it is the first one or
+/// differs from the previous one.
 #[test]
 fn an_unchanged_heartbeat_is_reported_once() {
     let beat = |round, leader_commit, entries| {

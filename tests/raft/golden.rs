@@ -173,7 +173,8 @@ impl Scene {
         RequestId { client: ClientId(digit * 10 + rank), serial }
     }
 
-    /// `again FROM TO SERIAL WORDS…`: FROM's client's request is forwarded to TO once more.
+    /// `again FROM TO SERIAL WORDS…`: forwards a request from a client of node FROM to node TO a
+    /// second time.
     fn again(&mut self, words: &[&str]) -> Fallible<()> {
         let [from, to, serial, words @ ..] = words else {
             return Err("again FROM TO SERIAL WORDS…".into());
@@ -313,7 +314,8 @@ impl Scene {
         }
     }
 
-    /// Each node's log as Figure 7 draws it: the terms; committed ones in brackets.
+    /// Prints each node's log as in Figure 7: the term of each entry, with committed entries in
+    /// brackets.
     fn logs(&mut self) {
         for (name, node) in &self.nodes {
             let disk = &self.disks[name];

@@ -192,8 +192,8 @@ impl Cluster {
     }
 
     /// "If a log entry is committed in a given term, then that entry will be present in the logs of
-    /// the leaders for all higher-numbered terms": leaders of terms above that of the entry that
-    /// committed it.
+    /// the leaders for all higher-numbered terms". An entry counts as committed in the term of the
+    /// entry whose commit also committed it.
     fn leaders_are_complete(&self) -> bool {
         let Some(newest) = self.committed.values().max() else { return true };
         let later = self.leaders.range(newest + 1..);
@@ -315,7 +315,7 @@ fn every_order_of_two_elections_and_a_crash() {
     check(Cluster::new(Budget { elections: 2, crashes: 1, ..NOTHING }), |c| c.leaders.len() > 1);
 }
 
-/// A read at a leader that another may depose.
+/// A read at a leader that another node may depose.
 #[test]
 fn every_order_of_a_read_and_an_election() {
     check(Cluster::led(Budget { elections: 1, reads: 1, ..NOTHING }), |c| {

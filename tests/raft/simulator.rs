@@ -341,7 +341,7 @@ impl Cluster {
         }
     }
 
-    /// The properties of Figure 3, after node `i` changed.
+    /// Checks the properties of Figure 3 after node `i` has changed.
     fn check(&mut self, i: usize) {
         let Some(driver) = &self.nodes[i] else { return };
         let (replica, node) = (driver.replica(), driver.replica().node());

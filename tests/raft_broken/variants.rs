@@ -3,7 +3,8 @@
 pub struct Variant {
     /// The rule, and how the variant violates it.
     pub name: &'static str,
-    /// The file under `src`, the correct fragment (an expression or statements), its replacement.
+    /// Each edit has a file under `src`, the correct fragment (an expression or statements), and
+    /// the fragment's replacement.
     pub edits: &'static [(&'static str, &'static str, &'static str)],
 }
 

@@ -140,7 +140,7 @@ impl Cluster {
         });
     }
 
-    /// The log of a node that was killed, from its disk.
+    /// Reads the log of a killed node from its disk.
     pub fn saved_log(&self, i: usize) -> Value {
         let binary = env!("CARGO_BIN_EXE_terrarium");
         let output = Command::new(binary)
@@ -185,7 +185,7 @@ impl Client {
         Ok(Self { stream, input: BytesMut::new() })
     }
 
-    /// One command and its reply.
+    /// Sends one command and returns its reply.
     pub fn call(&mut self, words: &[&str]) -> std::io::Result<BytesFrame> {
         self.send(words)?;
         self.receive()

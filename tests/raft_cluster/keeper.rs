@@ -54,7 +54,7 @@ impl Keeper {
         });
     }
 
-    /// Asks, and waits for the answer.
+    /// Sends a request to the node and waits for the answer.
     pub fn ask(&mut self, ask: Ask) -> Result<Value, String> {
         self.next += 1;
         let (id, stream) = (self.next, self.stream.as_mut().expect("accepted"));

@@ -27,7 +27,7 @@ fn forgeries_are_flagged_and_honest_work_is_not() {
         changed(&log_of(&class, seed), |page| page.evidence.events.retain(|event| event.seq != 40))
     };
     class.hand_in("91.html", &hand_in::text(&emptied("91"), &cover("91")).unwrap());
-    // The same, but from another version of the lab: the original result counts.
+    // The same evidence, but from another version of the lab, so the recorded result is accepted.
     let other = changed(&emptied("191"), |page| page.edition = "before".into());
     class.hand_in("191.html", &hand_in::text(&other, &cover("191")).unwrap());
     // Another student's evidence under one's own name.
@@ -75,7 +75,7 @@ fn forgeries_are_flagged_and_honest_work_is_not() {
     let text = honest(&class, "93");
     class.hand_in("no-cover.html", text.lines().next().unwrap());
 
-    // A page that names another student than its evidence does.
+    // A page whose student differs from the student named in its evidence.
     let page = |who: &str| format!("<dd>{who}</dd><dd>12</dd>\n");
     let text = honest(&class, "98");
     std::fs::write(class.path("12x.html"), hand_in::page_with(&page("Student 98"), &text).unwrap())
@@ -112,7 +112,8 @@ fn forgeries_are_flagged_and_honest_work_is_not() {
             | "no-cover.html" => (&["unreadable"], 0.0),
             _ => (&[], 100.0),
         };
-        // If the teacher has to decide, there are no points and no steps, only `if_own`.
+        // If the teacher has to decide, the grade has no points and no steps, only the field
+        // `if_own`.
         let is_open = ["copied", "seed", "says", "edition", "unreadable"]
             .contains(found.first().unwrap_or(&""));
         let given = [&grade["points"], &grade["if_own"]].map(Value::as_f64);
@@ -139,9 +140,10 @@ fn forgeries_are_flagged_and_honest_work_is_not() {
     );
 }
 
-/// Each student has one row, wherever their files are. Quoting the same source costs no points. A
-/// copy, another number's values or a shared number withholds the points. An archive that is also
-/// present unpacked is not a second submission.
+/// Each student has one row, wherever their files are. Quoting the same source costs no points.
+/// Points are withheld if the work is a copy, uses the values of another student number, or shares
+/// its student number with another student. An archive whose unpacked contents are also present is
+/// not a second submission.
 #[test]
 fn each_student_has_one_row() {
     let class = Class::new();
@@ -217,8 +219,8 @@ fn each_student_has_one_row() {
     ]
     .map(str::to_owned);
     assert_eq!([once, rows()], [expected.to_vec(), expected.to_vec()]);
-    // Others upload this student's file, unchanged or newer and worse. The student's own file
-    // counts, and each uploader gets a row without points.
+    // Other students upload this student's file, either unchanged or in a newer and worse version.
+    // The student's own file is graded, and each uploader gets a row without points.
     let given = class.path("inbox/later/Gus_8_assignsubmission_file_");
     std::fs::create_dir(&given).unwrap();
     std::fs::copy(
@@ -252,15 +254,16 @@ fn each_student_has_one_row() {
     let mut all = [&expected[..], &[" Gus ", " Mal Ice ", " 王芳 "].map(str::to_owned)].concat();
     all.sort();
     assert_eq!(rows(), all);
-    // A student who uses another's number does not replace them: the teacher decides.
+    // A student who uses another student's number does not replace that student. The teacher
+    // decides.
     worse("Eve", "12", "Eve");
     assert!(
         ["12 Li Hua ", "12 Eve "].iter().all(|row| rows().contains(&(*row).to_owned())),
         "{:?}",
         rows()
     );
-    // A different uploader is flagged even without the original. A longer form of the name, or a
-    // name in another script, is not.
+    // An uploader whose name differs from the author's is flagged even if the original is missing.
+    // A longer form of the name, or a name in another writing system, is not flagged.
     for (file, text) in [("rossicarla", 1), ("wuannmarie", 0), ("吴安", 0), ("lab", 0)] {
         let numbers = if file == "lab" { "report" } else { "LATE_4714_9004" };
         let file = format!("{file}_{numbers}_11.html");
@@ -308,7 +311,7 @@ fn hints_and_demonstrations_cost_points() {
     class.hand_in("1.html", &hand_in::text(&book, &cover("1")).unwrap());
     assert_eq!(doubts(&class.grades()["1.html"]), ["edition"]);
     class.hand_in("1.html", &honest(&class, "1"));
-    // A lab that no student submitted does not count, unless there is only one submission.
+    // A lab that no student submitted is not graded, unless there is only one submission.
     std::fs::create_dir(class.path("labs/unset")).unwrap();
     for name in ["lab.yaml", "en.yaml", "zh-CN.yaml"] {
         std::fs::copy(class.path("labs/lab").join(name), class.path("labs/unset").join(name))
@@ -318,7 +321,7 @@ fn hints_and_demonstrations_cost_points() {
     let alone = out_of();
     class.hand_in("2.html", &honest(&class, "2"));
     assert_eq!([alone, out_of()], [Some(200.0), Some(100.0)]);
-    // A mistyped key grades no one and flags no one.
+    // With a mistyped course key, no student is graded or flagged.
     let refused = class.terrarium(&["grade", "--course", "cloud-2025", "--csv", "1.html"]);
     assert_eq!((refused.status.code(), refused.stdout.len()), (Some(2), 0));
     // Gradescope needs a result even after an error.

@@ -225,8 +225,8 @@ fn the_presenter_can_type_other_commands() {
     );
 }
 
-/// The next press reveals the answer, whether or not the audience answered, and the script
-/// continues. Faults outside the script are repaired first.
+/// The next press of the presenter's key reveals the answer, whether or not the audience answered,
+/// and the script continues. Faults that the script did not cause are repaired first.
 #[test]
 fn the_presenter_key_reveals_the_answer() {
     let mut stage = hall();
@@ -289,8 +289,8 @@ fn questions_are_asked_in_order() {
     );
 }
 
-/// A command that waits in frozen time is interrupted. If time was thawed too early, the step
-/// restarts.
+/// A command that is waiting while time is frozen is interrupted. If time was unfrozen too early,
+/// the step restarts.
 #[test]
 fn frozen_time_never_blocks_the_presenter() {
     let mut stage = hall();
@@ -339,8 +339,8 @@ fn the_presenter_key_scrolls_and_closes_a_page() {
     assert_eq!(stage.ui.page, None);
 }
 
-/// If the step has become impossible, the key runs the check, and two more presses restart the
-/// step.
+/// If the step has become impossible, the presenter's key runs the check, and two more presses
+/// restart the step.
 #[test]
 fn an_impossible_step_is_restarted_and_then_skipped() {
     let mut stage = hall();
@@ -400,7 +400,8 @@ fn the_check_waits_for_a_command_to_take_effect() {
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Check)]);
 }
 
-/// A command for a deposed leader is not typed, and a full-screen program keeps its keys.
+/// A command meant for a leader that has been deposed is not typed, and a full-screen program still
+/// receives its keys.
 #[test]
 fn the_bottom_row_describes_the_next_action() {
     let mut stage = hall();
@@ -443,7 +444,7 @@ fn the_dot_key_blanks_the_screen() {
     assert!(!stage.press("<pgdn>").draw().trim().is_empty());
 }
 
-/// After the last command and answer, the key checks the step and then moves on.
+/// After the last command and answer, the presenter's key checks the step and then moves on.
 #[test]
 fn the_presenter_key_moves_to_the_next_step_and_lab() {
     let mut stage = hall();

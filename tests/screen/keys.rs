@@ -44,7 +44,7 @@ fn esc_is_a_prefix_for_one_key() {
 }
 
 /// A terminal reports Esc quickly followed by a key as Alt plus that key. In the middle of a line,
-/// it goes to the shell.
+/// that Alt combination goes to the shell.
 #[test]
 fn alt_counts_as_esc_at_an_empty_prompt() {
     let mut stage = Stage::lab("en", 80, 24);
@@ -86,7 +86,8 @@ fn the_freeze_key_thaws_a_frozen_world() {
     assert_eq!(stage.press("<esc> ").effects, [Effect::Send(Command::Thaw)]);
 }
 
-/// The prompt states the cost. If more letters follow, the whole word goes to the shell.
+/// The confirmation prompt states the cost. If the user types more letters, the whole word goes to
+/// the shell.
 #[test]
 fn costly_actions_need_confirmation() {
     let wished = |keys: &str| Stage::lab("en", 80, 24).press(keys).effects.clone();
@@ -176,7 +177,8 @@ fn a_digit_typed_during_a_check_answers_afterwards() {
     assert_eq!(stage.effects[0], Effect::Lesson(Wish::Answer("notice".into(), "timer".into())));
 }
 
-/// A terminal copies either a block or whole rows, so the command must run with its margin too.
+/// A terminal copies either a block or whole rows, so a suggested command must also run when it is
+/// copied together with its margin.
 #[test]
 fn a_copied_command_runs() {
     let long = "mount -t aufs -o dirs=/var/lib/lxc/aufstest2/writable/=rw:/var/lib/lxc/aufstest1/rootfs/=ro none /x";
@@ -238,7 +240,8 @@ fn input_waits_while_a_step_is_prepared() {
     assert_eq!(stage.typed(), "\rpwd\r");
 }
 
-/// A fast typist is ahead of the echo: the digit in `lab kill n2` must not answer the question.
+/// A fast typist is ahead of the shell's echo. The digit in `lab kill n2` must still not answer the
+/// question.
 #[test]
 fn input_that_is_not_echoed_yet_counts() {
     let mut stage = Stage::lab("en", 80, 24);
@@ -280,8 +283,8 @@ fn tab_moves_to_the_next_step_once_passed() {
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Next)]);
 }
 
-/// Each Esc z does what the bottom row says. With the shell hidden, Tab is not advertised but
-/// restores the shell.
+/// Each press of Esc z does what the bottom row says. While the shell is hidden, the bottom row
+/// does not mention Tab, but Tab still restores the shell.
 #[test]
 fn zoom_cycles_through_shell_and_diagram() {
     let mut stage = Stage::lab("en", 80, 24);
@@ -319,7 +322,7 @@ fn the_open_question_appears_exactly_once() {
     }
 }
 
-/// In vim, less and top, even Esc goes to the program. Ctrl-] is the prefix there.
+/// In vim, less and top, even Esc goes to the program. The prefix key is then Ctrl-].
 #[test]
 fn a_full_screen_program_gets_every_key() {
     let mut stage = Stage::lab("en", 80, 24);
@@ -375,8 +378,8 @@ fn a_wrong_answer_keeps_its_question() {
     assert_eq!(asked(stage.press("l")).as_deref(), Some("notice"));
     assert!(stage.answered("timer").draw().contains("Nobody tells them. The dead are silent."));
     assert_eq!(asked(&stage).as_deref(), Some("other"));
-    // An answer that turns out wrong brings its question back, even while the user reads the next
-    // one.
+    // If an answer turns out to be wrong, its question reappears, even while the user is reading
+    // the next question.
     let truths = |stage: &mut Stage, ids: &[&str]| {
         let truth = Truth {
             choice: "timer".into(),

@@ -194,7 +194,7 @@ pub fn calm() -> Story {
     story
 }
 
-/// Only these of the five nodes are running.
+/// Only the nodes named in `running` are up, out of five.
 pub fn only(running: &[&str]) -> Story {
     let mut story = calm();
     for node in NODES.iter().filter(|n| !running.contains(n)) {

@@ -135,7 +135,8 @@ fn a_refusal_shows_both_logs() {
     }
 }
 
-/// The last key moment can be replayed repeatedly. Each replay stops there and shows its caption.
+/// The last key moment can be replayed repeatedly. Each replay stops at that moment and shows its
+/// caption.
 #[test]
 fn a_key_moment_can_be_replayed() {
     let mut stage = Stage::lab("en", 120, 40);
@@ -247,7 +248,7 @@ fn the_caption_and_why_describe_the_same_key_moment() {
     }
 }
 
-/// After a step restarts, the history has the new leader and the one from before the step.
+/// After a step restarts, the history has both the new leader and the leader from before the step.
 #[test]
 fn a_discarded_attempt_is_dropped_from_the_history() {
     let mut stage = Stage::lab("en", 120, 40);
@@ -348,8 +349,8 @@ fn a_refusal_is_explained() {
     story.happens("shell", false, typed(0)).wait(30_000).happens("shell", false, typed(0));
     assert!(!why(&story).contains("exit status"), "an old failure is no longer explained");
 
-    // For a file, it lists the commands on that file and on the servers, but not processes that
-    // exited normally.
+    // For a file, the page lists the commands on that file and on the servers, but not processes
+    // that exited normally.
     let mut story = super::story::Story::new(super::story::BEGIN);
     let command = |text: &str| What::Command { text: text.into(), by: "lab".into(), refused: None };
     let types = |line: &str, status| What::Typed {
@@ -373,8 +374,8 @@ fn a_refusal_is_explained() {
     );
     assert_eq!(seen.matches("glfsh").count(), 1, "only in the event list: {seen}");
 
-    // For a volume, it reports the lost quorum and the commands that caused it, but not the step's
-    // setup.
+    // For a volume, the page reports the lost quorum and the commands that caused the loss, but not
+    // the step's setup.
     let mut story = super::storage::brick_down();
     story.happens("keeper", false, command("start server1"));
     let begun = story.events.last().map(|event| (event.seq, event.at));
@@ -406,7 +407,8 @@ fn why_explains_the_election_rather_than_a_later_heartbeat() {
     assert!(page.contains("leader") && !page.contains("commits"), "{seen}");
 }
 
-/// The chain leads from the candidate to the deposed leader, and no cause appears after its effect.
+/// The chain of causes leads from the candidate to the deposed leader, and no cause appears after
+/// its effect.
 #[test]
 fn a_step_down_is_explained() {
     let mut story = super::story::story();
@@ -435,7 +437,7 @@ fn a_step_down_is_explained() {
 }
 
 /// An isolated leader steps down because its link was healed, and faults from an earlier step are
-/// part of the chain. The heal is not a cause of later traffic on that link.
+/// part of the chain of causes. The heal is not a cause of later traffic on that link.
 #[test]
 fn healing_a_link_is_a_cause() {
     let mut stage = Stage::lab("en", 120, 40);
@@ -512,8 +514,8 @@ fn healing_a_link_is_a_cause() {
     assert!(!pages[2].contains("lab heal"), "{}\n\n{}", pages[0], pages[2]);
 }
 
-/// The page lists all faults that cost the majority and the heal that restored it. A lossy link can
-/// also silence a leader.
+/// The page lists all faults that caused the loss of the majority, and the heal that restored the
+/// majority. A lossy link can also silence a leader.
 #[test]
 fn losing_and_regaining_the_majority_are_causes() {
     let does = |story: &mut super::story::Story, text: &str, came: Vec<(&str, What)>| {
@@ -577,7 +579,7 @@ fn losing_and_regaining_the_majority_are_causes() {
     let (candidate, why_not) = ("n4".into(), "already_voted".into());
     story.raft("n5", false, RaftEvent::Vote { term: 1, candidate, granted: false, why: why_not });
     does(&mut story, "kill n3", vec![("n3", kills())]);
-    // The earlier refused vote is no longer the subject.
+    // The page is no longer about the earlier refused vote.
     let done = ["lab kill n2", "lab cut n1", "lab kill n3"];
     in_order(&why(&story), &[&done[..], &["n3     killed", "at most 2 of 5"]].concat());
     stands(&mut story, 2, "election_timeout");

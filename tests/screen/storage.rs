@@ -177,8 +177,8 @@ pub fn slow_write() -> Story {
     story
 }
 
-/// aufstest2 runs on the image aufstest1 plus its own writable branch, in which it has written and
-/// deleted files.
+/// The container `aufstest2` runs on the image `aufstest1` plus its own writable branch. The
+/// container has written and deleted files in that branch.
 pub fn one_image() -> Story {
     const AT: &str = "/var/lib/lxc/aufstest2/rootfs";
     let mut story = begin();

@@ -35,7 +35,8 @@ impl Story {
         self.at
     }
 
-    /// Adds an event from `who`. If `caused` is set, the previous event is its cause.
+    /// Adds an event from the source named by `who`. If `caused` is true, the previous event is its
+    /// cause.
     pub fn happens(&mut self, who: &str, caused: bool, what: What) -> &mut Self {
         self.at += 1000;
         let seq = self.events.len() as u64 + 1;

@@ -65,7 +65,8 @@ impl Stage {
         stage
     }
 
-    /// Shows the end of a story in a lab about `about`, without a question.
+    /// Shows the end of a story in a lab without a question. The `about` argument selects the lab's
+    /// diagram.
     pub fn storage(story: &Story, about: Picture, language: &str, width: u16, height: u16) -> Self {
         let mut stage = Self::moment(story, language, width, height);
         stage.lesson(|view| {

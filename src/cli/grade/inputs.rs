@@ -1,7 +1,7 @@
 //! Finds and reads submissions in files, folders and zip archives.
 //!
 //! Archives are read in memory, one entry at a time. Nothing is written to disk, so the names in an
-//! archive are only labels and cannot lead anywhere.
+//! archive are only labels and are never used as paths.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -16,19 +16,21 @@ use crate::report::copied_work::is_companion;
 use crate::report::hand_in::{FILE_LIMIT, is_litter};
 use crate::report::overview;
 
-/// The size limit of a platform's archive, both packed and unpacked, in bytes.
+/// The size limit, in bytes, of an archive from a learning platform such as Moodle. It applies to
+/// both the packed and the unpacked size.
 const ARCHIVE_LIMIT: u64 = 4 << 30;
-/// The largest number of entries in an archive, including those in the archives that it contains.
+/// The maximum number of entries in an archive, including the entries of nested archives.
 const ENTRY_LIMIT: usize = 20_000;
 
 /// One file that may be a submission.
 pub(super) struct Input {
-    /// Its path; for an entry of an archive, the archive's path followed by the entry's.
+    /// The file's path. For an archive entry, this is the archive's path followed by the entry's
+    /// path.
     pub name: String,
     pub contents: Result<Vec<u8>, Message>,
 }
 
-/// Lists the given files and those in the given folders, at any depth, apart from `except`.
+/// Lists the given files and all files below the given folders, omitting the paths in `except`.
 pub(super) fn list(paths: &[PathBuf], except: &[&Path]) -> BTreeSet<PathBuf> {
     let except: Vec<_> = except.iter().filter_map(|path| path.canonicalize().ok()).collect();
     let is_wanted = |path: &PathBuf| !path.canonicalize().is_ok_and(|path| except.contains(&path));
@@ -44,7 +46,8 @@ fn files_in(path: PathBuf) -> Vec<PathBuf> {
     folder.flatten().filter(is_real).flat_map(|entry| files_in(entry.path())).collect()
 }
 
-/// Reads a file and passes it to `found`. For a zip archive, passes each of its entries.
+/// Reads a file and passes it to the callback `found`. For a zip archive, passes each entry
+/// instead.
 pub(super) fn read(path: &Path, found: &mut dyn FnMut(Input)) {
     let name = path.display().to_string();
     let file = Some(path).filter(|path| path.is_file()).and_then(|path| File::open(path).ok());
@@ -141,7 +144,7 @@ impl Unpacker<'_> {
         if entry.size() > FILE_LIMIT {
             return Err(too_large(FILE_LIMIT));
         }
-        // The declared size can be false.
+        // The size that the archive declares for the entry may be wrong.
         let mut bytes = Vec::new();
         let read = entry.take(FILE_LIMIT + 1).read_to_end(&mut bytes);
         self.bytes_left = self.bytes_left.saturating_sub(bytes.len() as u64);

@@ -11,7 +11,7 @@ use crate::own_node::suite::{Failure, StageResult};
 use crate::tools::output::say;
 use crate::world::moment;
 
-/// Each failure replaces the previous one's file.
+/// The moment file for a failure. Each new failure overwrites it.
 const MOMENT_FILE: &str = "raft-failure.moment";
 
 pub(super) struct Results {

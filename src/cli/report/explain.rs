@@ -67,7 +67,7 @@ fn run(words: &str, texts: &Texts) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Reads an essay, and says so if its encoding was guessed.
+/// Reads an essay, and notifies the user if its encoding had to be guessed.
 fn read(file: &Path) -> Result<String, Failure> {
     let essay =
         progress::read_essay(file).map_err(|error| Failure::new(error.message(), CANNOT))?;
@@ -75,8 +75,8 @@ fn read(file: &Path) -> Result<String, Failure> {
     Ok(essay.text)
 }
 
-/// Finds the lab that `words` describe. A lab without a question opens in the editor only if it
-/// is named exactly or already has an essay.
+/// Finds the lab that matches `words`. A lab without an essay question is opened in the editor only
+/// if the user names it exactly or it already has an essay.
 fn find<'a>(course: &'a Course, words: &str, lang: Lang) -> Result<&'a Arc<Lab>, Failure> {
     if let Some(lab) = course.lab(words) {
         return Ok(lab);
@@ -142,7 +142,8 @@ fn store_input(file: &Path) -> Result<(), Failure> {
 
 /// Opens the essay in an editor, with the question and instructions below it.
 fn edit(file: &Path, lab: &Lab, texts: &Texts) -> Result<(), Failure> {
-    // An essay that has the question already, or is not UTF-8, is left exactly as it was saved.
+    // If the essay already contains the question, or is not UTF-8, leave it exactly as it was
+    // saved.
     let old = match crate::files::read_limited(file, ESSAY_LIMIT) {
         Err(error) if error.is_not_found() => Some(String::new()),
         read => read.ok().and_then(|bytes| String::from_utf8(bytes).ok()),
@@ -153,7 +154,8 @@ fn edit(file: &Path, lab: &Lab, texts: &Texts) -> Result<(), Failure> {
             question => question.into(),
         };
         let help = format!("{}\n\n{question}", texts.get("explain-how"));
-        // Each line is a separate comment, so that the student does not write inside one.
+        // Make each line a separate comment, so that the student does not write the essay inside a
+        // comment.
         let lines = help.lines().flat_map(|line| wrap(&Line::from(line), 70));
         let comments: String =
             lines.map(|line| format!("<!-- {} -->\n", line.to_string().trim())).collect();

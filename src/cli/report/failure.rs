@@ -9,7 +9,7 @@ use crate::report::printable;
 use crate::tools::output::fail;
 
 pub(in crate::cli) const USAGE: u8 = 2;
-/// This machine cannot do it.
+/// The exit code for an operation that this host does not support.
 pub(in crate::cli) const CANNOT: u8 = 3;
 pub(in crate::cli) const INVALID_LAB: u8 = 4;
 

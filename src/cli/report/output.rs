@@ -13,7 +13,7 @@ use crate::report::printable;
 /// How many hashes of written files are remembered.
 const REMEMBERED: usize = 200;
 
-/// Returns true if nothing is at `path`, or an empty file, or one whose contents pass the test.
+/// Returns true if `path` does not exist, is an empty file, or has contents that `is_ours` accepts.
 fn is_replaceable(path: &Path, is_ours: impl Fn(&[u8]) -> bool) -> bool {
     match path.symlink_metadata() {
         Err(_) => true,
@@ -43,10 +43,10 @@ pub(super) fn write_pdf(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes a Word or PDF copy of the report `page`, and returns its path.
+/// Writes a Word or PDF copy of the report at `page`, and returns the path of the copy.
 ///
-/// The student may have edited an earlier copy. A file is therefore replaced only if its hash is
-/// among those `written`; otherwise the copy gets a name such as `homework (2).docx`.
+/// The student may have edited an earlier copy. A file is therefore replaced only if its hash is in
+/// the list `written`; otherwise the new copy gets a name such as `homework (2).docx`.
 pub(super) fn write_copy(
     page: &Path,
     extension: &str,
@@ -69,7 +69,8 @@ pub(super) fn write_copy(
     Ok(path)
 }
 
-/// Returns the path of the file with this extension beside `page`. It is never `page` itself.
+/// Returns the path of the file with this extension next to `page`. The result always differs from
+/// `page`.
 pub(super) fn sibling(page: &Path, extension: &str) -> PathBuf {
     let path = page.with_extension(extension);
     if path == page { page.with_extension(format!("{extension}.{extension}")) } else { path }

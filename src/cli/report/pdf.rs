@@ -57,8 +57,8 @@ pub(super) fn convert(html: &str, docx: &[u8], page: &Path) -> Result<Vec<u8>, M
     result
 }
 
-/// Builds the command that writes `report.pdf` into `folder`. It uses a profile of its own, so it
-/// also works while the user has the program open.
+/// Builds the command that writes `report.pdf` into `folder`. The command uses a separate profile,
+/// so it also works while the user has the browser or LibreOffice open.
 fn command(program: &str, input: &Path, folder: &Path) -> Command {
     let option = |name: &str, file: &str| {
         OsString::from_iter([name.as_ref(), folder.join(file).as_os_str()])

@@ -73,7 +73,8 @@ fn run(args: &SubmitArgs, texts: &Texts) -> Result<(), Failure> {
     if file.len() as u64 > FILE_LIMIT {
         return Err(Message::new("submit-too-large").with("limit", size(FILE_LIMIT)).into());
     }
-    // Scripts read the submission's path from standard output, so the copies go to standard error.
+    // Scripts read the submission's path from standard output, so the paths of the copies are
+    // printed on standard error.
     output::write_report(&out, &file)?;
     let mut settings = Settings::load(&folder)?;
     let docx = docx::docx(&paper, texts).map_err(|error| io_error(&out, error))?;
@@ -113,7 +114,8 @@ fn describe(work: &Work, out: &Path, texts: &Texts) {
     work.warn_of_other_values();
 }
 
-/// Asks a question. Returns true if the answer starts with y, in any width or case, or with 是.
+/// Asks a question. Returns true if the answer starts with 是 or with y (in either case, and either
+/// full-width or half-width).
 fn is_confirmed(question: &str) -> bool {
     use io::BufRead;
     eprint!("{question} ");

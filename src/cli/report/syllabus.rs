@@ -1,4 +1,4 @@
-//! Decides which labs are available and which of them count.
+//! Decides which labs are available and which of them count toward the grade.
 
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
@@ -14,16 +14,17 @@ use crate::report::course_file::{CourseFile, ORIGINAL_LABS, Weights};
 pub(in crate::cli) struct Syllabus {
     /// Every lab that is available.
     pub known: Course,
-    /// The labs that count.
+    /// The labs that count toward the grade, with their weights.
     pub weights: Weights,
     pub file: Option<CourseFile>,
 }
 
 impl Syllabus {
-    /// Without a course file, all labs in `TERRARIUM_LABS` count, or else the seven original ones.
+    /// Builds the syllabus when there is no course file. If `TERRARIUM_LABS` is set, all of its
+    /// labs are graded; otherwise the seven original labs are.
     pub fn of_environment() -> Result<Self, Failure> {
         let is_own = std::env::var_os("TERRARIUM_LABS").is_some();
-        // A grader who has joined a course as a student must get the same grades as any other.
+        // The grades must not depend on whether the grader has also joined a course as a student.
         let known = match is_own {
             true => Course::of_environment().map_err(|bad| Failure::verbatim(bad, INVALID_LAB))?,
             false => Course::built_in(),
@@ -78,7 +79,7 @@ impl Syllabus {
         self.weights.contains_key(lab)
     }
 
-    /// Returns the known labs whose ids pass the test.
+    /// Returns the known labs whose ids `is_wanted` accepts.
     pub fn select(&self, is_wanted: impl Fn(&str) -> bool) -> Course {
         let mut course = self.known.clone();
         course.labs.retain(|lab| is_wanted(&lab.id));

@@ -38,7 +38,7 @@ pub(super) fn joined_course(folder: &Path) -> Result<Option<CourseFile>, FileErr
     stored::read(&joined_course_file(folder), 4 * course_file::LIMIT)
 }
 
-/// Returns the labs of the course that the student joined, and reports those that cannot be read.
+/// Returns the labs of the course that the student joined, and reports any lab that cannot be read.
 pub(super) fn syllabus(folder: &Path) -> Result<Syllabus, Failure> {
     let syllabus = match joined_course(folder)? {
         Some(file) => Syllabus::of_course(file, &joined_course_file(folder))?,
@@ -52,10 +52,11 @@ pub(super) fn syllabus(folder: &Path) -> Result<Syllabus, Failure> {
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Settings {
-    /// Details that the student gave when joining. They override the course file's.
+    /// Details that the student gave when joining. They override the details in the course file.
     pub cover: CoverDetails,
     pub commands: Vec<CommandChoice>,
-    /// The hashes of the latest Word and PDF files written. Any other file may have been edited.
+    /// The hashes of the Word and PDF files that were written most recently. A file with a
+    /// different hash may have been edited by the student.
     pub written: Vec<String>,
 }
 
@@ -82,7 +83,7 @@ pub(super) fn store(path: &Path, value: &impl Serialize) -> Result<(), FileError
 /// A submission with the labs that its report shows.
 pub(super) struct Work {
     pub hand_in: HandIn,
-    /// The labs that count, and any others that the student worked on.
+    /// The labs that count toward the grade, and any other labs that the student worked on.
     pub course: Course,
     pub syllabus: Syllabus,
 }
@@ -91,7 +92,7 @@ impl Work {
     pub fn new(mut hand_in: HandIn, syllabus: Syllabus) -> Self {
         let worked = hand_in.labs_with_work();
         let course = syllabus.select(|lab| syllabus.counts(lab) || worked.contains(lab));
-        // The weights in another student's file apply unless the reader has a course file.
+        // Use the weights stored in the submission, unless the user who reads it has a course file.
         if syllabus.file.is_some() || hand_in.presentation.weights.is_empty() {
             hand_in.presentation.weights.clone_from(&syllabus.weights);
         }
@@ -129,14 +130,16 @@ impl Work {
         Ok((Self::new(hand_in, syllabus), text))
     }
 
-    /// Returns how many of the essays that count are written, and how many there are.
+    /// Returns the number of graded essays that the student has written, and the total number of
+    /// graded essays.
     pub fn essays_written(&self) -> (u64, u64) {
         let (written, asked) =
             self.hand_in.explained(&self.syllabus.select(|lab| self.syllabus.counts(lab)));
         (written as u64, asked as u64)
     }
 
-    /// Names the labs that have work but are not loaded, and so are missing from the page.
+    /// Warns about labs that the student worked on but that are not loaded, because they are
+    /// missing from the report.
     pub fn warn_of_unknown_labs(&self) {
         let mut labs = self.hand_in.labs_with_work();
         labs.retain(|lab| self.course.lab(lab).is_none());
@@ -147,7 +150,8 @@ impl Work {
         }
     }
 
-    /// Names the labs that were started with another seed, because the teacher will see that.
+    /// Warns about labs that were started with a different seed, because the teacher will see the
+    /// mismatch.
     pub fn warn_of_other_values(&self) {
         let labs = Vec::from_iter(self.hand_in.with_other_values()).join(", ");
         if !labs.is_empty() {
@@ -156,7 +160,7 @@ impl Work {
     }
 }
 
-/// Returns the names, without `extension`, of the files in a folder that may not exist.
+/// Returns the names of the files in a folder, without `extension`. The folder need not exist.
 fn stems(folder: &Path, extension: &str) -> Result<BTreeSet<String>, FileError> {
     let entries = match std::fs::read_dir(folder) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(BTreeSet::new()),

@@ -1,5 +1,6 @@
 //! `lab hash NAME [DIR]`: prints the elastic hash of a file name. Given a directory on a mounted
-//! volume, it also shows the hash range of each subvolume and marks the one that gets the name.
+//! volume, it also shows the hash range of each subvolume and marks the subvolume that would store
+//! the file.
 
 use std::ffi::OsString;
 

@@ -65,8 +65,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
     }
 }
 
-/// Returns the completions of `word`, which follows the word `before`, for bash's `complete -C lab
-/// lab`.
+/// Returns the completions of `word`, for bash's `complete -C lab lab`. The `before` argument is
+/// the previous word on the command line.
 fn completions(word: &str, before: &str) -> String {
     let status = || connect().ok()?.run("lab", Command::Status).ok();
     let names: Vec<String> = if ["lab", "help"].contains(&before) {
@@ -131,7 +131,7 @@ fn command(words: &[&str], json: bool) -> Outcome {
         .map_err(|why| (1, why))
 }
 
-/// Formats a command's result for a reader.
+/// Formats a command's result as human-readable text.
 fn plain(command: &Command, value: &Value) -> String {
     let about = |id: &str| told(id, &[("message", &status::message(value))]) + "\n";
     match (command, value) {

@@ -9,10 +9,10 @@ use crate::i18n::Message;
 use crate::sandbox::{enter::prompt, server, shims};
 use crate::world::Command;
 
-/// `lab on SERVER COMMAND…`.
+/// Runs `lab on SERVER COMMAND…`.
 ///
-/// This continues as `terrarium act-as`, because only a single-threaded process may change its
-/// mount namespace, and the keeper's client has started a thread.
+/// The process executes `terrarium act-as` to do the work, because only a single-threaded process
+/// may change its mount namespace, and the keeper's client has already started a thread.
 pub(super) fn on(name: &str, command: &[OsString]) -> Outcome {
     let holder = connect()?.run("lab", Command::Server(name.into())).map_err(|why| (1, why))?;
     let exe = format!("{}/terrarium", shims::BIN);

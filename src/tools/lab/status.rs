@@ -15,14 +15,15 @@ const MESSAGES: usize = 5;
 /// The width to which each held message is clipped.
 const WIDE: usize = 79;
 
-/// Formats the result of `lab status` for the terminal, if there is one.
+/// Formats the result of `lab status`. If the output is a terminal, the result is fitted to it.
 pub fn plain(status: &Value) -> String {
     let size = std::io::stdout().is_terminal().then(crossterm::terminal::size);
     fitted(status, size.and_then(Result::ok).map(|(_, rows)| rows.into()))
 }
 
-/// Uses tables if they fit in `height` rows together with the next prompt. Otherwise their headers
-/// would scroll away, so each row labels its own values and the summary line comes last.
+/// Formats the status as tables if they fit in `height` rows together with the next prompt. If they
+/// do not fit, the headers would scroll away, so each row labels its own values and the summary
+/// line comes last.
 fn fitted(status: &Value, height: Option<usize>) -> String {
     let [world, seed, speed] = ["world", "seed", "speed"].map(|field| word(&status[field]));
     let mut summary =
@@ -107,8 +108,8 @@ fn node(node: &Value) -> Vec<String> {
     [word(&node["name"]), role].into_iter().chain(rest).collect()
 }
 
-/// Returns the row of a process that is not a node or container, such as a brick, glusterd or a
-/// mount.
+/// Returns the row for a brick, glusterd, mount or other process that is neither a node nor a
+/// container.
 fn process(process: &Value) -> Vec<String> {
     let state = match &process["state"] {
         Value::String(state) if state == "paused" => told("role-paused", &[]),
@@ -145,7 +146,8 @@ fn links(status: &Value) -> String {
         };
         let mut groups: BTreeMap<BTreeSet<String>, BTreeSet<String>> = BTreeMap::new();
         for (from, to) in ends {
-            // If every member of a group has this rule for all other members, print the group once.
+            // If this rule applies to every link within a group of machines, print the group only
+            // once.
             let group = with(from, to);
             let is_whole = group.len() > 2
                 && group.iter().all(|one| ends.get(one).is_some_and(|to| with(one, to) == group));

@@ -13,9 +13,9 @@ use crate::world::{Command, client::Client, wire};
 /// The delay before the explanation appears. A write in slow motion takes four seconds.
 const QUIET_PERIOD: Duration = Duration::from_millis(5500);
 
-/// Runs a request to a node, given by name or address. If it takes a long time, prints the reason
-/// on standard error. A background job prints nothing, because the text would appear in the user's
-/// prompt.
+/// Runs a request to a node, which is given by name or address. If the request takes a long time,
+/// prints the reason on standard error. A background job prints nothing, because the text would
+/// appear in the user's prompt.
 pub fn patiently<T>(host: &str, request: impl FnOnce() -> T) -> T {
     let (done, waits) = channel::<()>();
     let host = host.to_owned();

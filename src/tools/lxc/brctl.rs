@@ -56,7 +56,7 @@ struct Link {
     index: u32,
     name: String,
     mac: String,
-    /// The index of the bridge that it is a port of.
+    /// The index of the bridge that this interface is a port of.
     bridge: Option<u32>,
     /// Whether the spanning tree protocol is on, if the interface is a bridge.
     stp: Option<bool>,

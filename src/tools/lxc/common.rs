@@ -90,14 +90,15 @@ impl Which {
     }
 }
 
-// LXC needs the config to find a running container. Here the name is enough.
+// LXC needs the config file to find a running container. Terrarium needs only the container's name.
 #[derive(clap::Args, Debug)]
 pub(super) struct UnusedRcfile {
     #[arg(short = 'f', long, hide = true)]
     rcfile: Option<PathBuf>,
 }
 
-/// Separates the container's name from the other words. Without `-n`, it is the first word.
+/// Separates the container's name from the other arguments. Without `-n`, the name is the first
+/// argument.
 pub(super) fn name_and_rest(name: Option<String>, words: Vec<String>) -> (String, Vec<String>) {
     let mut words = words.into_iter().peekable();
     let name = name.or_else(|| words.next()).unwrap_or_default();

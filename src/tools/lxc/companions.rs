@@ -48,8 +48,8 @@ pub(super) fn newgidmap(args: &[OsString]) -> ExitCode {
     write_map("gid_map", args)
 }
 
-/// Writes a process's id map. Root of a world needs no setuid helper for that, and the kernel
-/// refuses any id that the world does not have.
+/// Writes a process's ID map. The world's root user needs no setuid helper to do so, and the kernel
+/// refuses any ID that the world does not have.
 fn write_map(file: &str, args: &[OsString]) -> ExitCode {
     let nowhere = ContainerDir::new("");
     let numbers: Option<Vec<u32>> = args.iter().map(|word| word.to_str()?.parse().ok()).collect();

@@ -65,7 +65,7 @@ struct Args {
     which: Which,
 }
 
-/// What a copy keeps of the original's identity.
+/// The parts of the original's identity that a copy keeps.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Keep {
     pub hostname: bool,
@@ -158,7 +158,7 @@ pub(super) fn copy_root(original: &Spec, to: &ContainerDir) -> Result<Spec, Erro
 fn layer_over(original: &Spec, wanted: Option<Backend>, to: &ContainerDir) -> Result<Spec, Error> {
     let (backend, lower) = match &original.layers {
         None => (wanted.unwrap_or(Backend::Overlay), vec![original.rootfs.clone()]),
-        // The two file systems do not understand each other's whiteouts.
+        // AUFS and overlayfs do not understand each other's whiteouts.
         Some(layers) if layers.backend == Backend::Overlay && wanted == Some(Backend::Aufs) => {
             return Err(explain("container-mixed-backends", layers.backend.name()).into());
         }
@@ -191,8 +191,8 @@ fn rename(
     Ok(())
 }
 
-/// Writes the config of a copy, which is `text` with the root of `root` and a new identity, and
-/// changes the host name inside the copy.
+/// Writes the config of a copy, and changes the host name inside the copy. The config is `text`
+/// with a new identity and with the root file system taken from the `root` argument.
 pub(super) fn write_identity(
     from: &ContainerDir,
     to: &ContainerDir,
@@ -209,13 +209,15 @@ pub(super) fn write_identity(
             Some(location.clone())
         }
         "lxc.uts.name" if !keep.hostname => Some(to.name.clone()),
-        // A target below the original's root becomes relative, and so applies to the copy.
+        // A mount target below the original's root is made relative, so that it applies to the
+        // copy.
         "lxc.mount.entry" if value.contains(&old_root) => Some(value.replacen(&old_root, " ", 1)),
         _ if key.ends_with(".hwaddr") && !keep.mac => Some(network::DEFAULT_MAC.into()),
         _ => None,
     });
     if !sets_root {
-        // The root came from an included file, and the copy must not share it.
+        // The root path came from an included file. Override it, because the copy must not share
+        // that root.
         text += &format!("lxc.rootfs.path = {location}\n");
     }
     if !keep.hostname && !root.rootfs.is_empty() {

@@ -138,7 +138,7 @@ pub(super) fn built_in(
     let bytes = rootfs::make(&recipe, directory)?;
     inform(&recipe.says);
     if distribution.name == "ubuntu" {
-        // This fails in a world with a single id, where root owns everything.
+        // This fails in a world that has only one user ID, where root owns everything.
         let _ = std::os::unix::fs::lchown(directory.join("home/ubuntu"), Some(1000), Some(1000));
         inform(Message::new("container-ubuntu-user"));
     }
@@ -196,7 +196,7 @@ fn remove(place: &ContainerDir, args: &Destroy) -> Result<(), Error> {
         }
         stop::kill(&mut client)?;
     }
-    // An ephemeral container has removed itself on stopping.
+    // An ephemeral container has already removed itself when it stopped.
     if place.is_defined() {
         rootfs::destroy(place)?;
         report(place, ContainerEvent::Destroyed);

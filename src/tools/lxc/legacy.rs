@@ -1,5 +1,5 @@
 //! `lxc-clone` and `lxc-start-ephemeral`. LXC 2 replaced both with `lxc-copy`, but many guides
-//! still use them, so they translate their options and call it.
+//! still use them. Both commands translate their options and call `lxc-copy`.
 
 use std::ffi::OsString;
 use std::process::ExitCode;

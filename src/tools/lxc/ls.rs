@@ -232,7 +232,8 @@ fn print_config(place: &ContainerDir, args: &Info) -> Result<(), Error> {
         let entries = store::entries(&args.rcfile.clone().unwrap_or_else(|| place.config_path()))?;
         let values = entries.iter().filter(|entry| entry.key == modern(key));
         let mut values: Vec<&str> = values.map(|entry| entry.value.as_str()).collect();
-        // An empty value clears a list, and only the last value of any other key applies.
+        // For a list key, an empty value clears the list. For all other keys, only the last value
+        // applies.
         let lists = ["mount.entry", "cap.", "environment", "group", "hook.", "idmap", "address"];
         let first = match lists.iter().any(|list| key.contains(list)) {
             true => values.iter().rposition(|value| value.is_empty()).map_or(0, |at| at + 1),
@@ -254,7 +255,7 @@ fn statistics(status: &Status, raw: bool) -> Vec<(&'static str, String)> {
     for link in &status.links {
         let line = devices.lines().find_map(|line| line.trim().strip_prefix(&format!("{link}:")));
         let counters: Vec<u64> = line.unwrap_or_default().split(' ').flat_map(str::parse).collect();
-        // What the host end receives is what the container has sent.
+        // The bytes received at the host's end of the link are the bytes that the container sent.
         let [sent, received] = [0, 8].map(|index| counters.get(index).copied().unwrap_or(0));
         fields.extend([
             ("Link", link.clone()),

@@ -1,6 +1,7 @@
-//! The `lxc-*` commands, and the tools that LXC's guides use beside them.
+//! The `lxc-*` commands, and the related tools that LXC's guides use.
 //!
-//! See lxc(7) and each command's manual page. Messages that LXC itself prints keep its English.
+//! See lxc(7) and each command's manual page. Messages that the real LXC also prints keep their
+//! original English wording.
 
 pub mod absent;
 pub mod attach;

@@ -19,7 +19,7 @@ use crate::world::wire::socket_path;
 
 /// How often `lxc-wait` asks for the state.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// All states of lxc(7). Some of them are too brief here to be observed.
+/// All states of lxc(7). In Terrarium, some of them are too brief to be observed.
 const STATES: &str = "STOPPED STARTING RUNNING STOPPING ABORTING FREEZING FROZEN THAWED";
 
 #[derive(Parser, Debug)]
@@ -30,7 +30,7 @@ struct Monitor {
     names: Option<String>,
     #[arg(hide = true, conflicts_with = "names")]
     word: Option<String>,
-    // This stops LXC's lxc-monitord, which does not exist here.
+    // In LXC, this option stops lxc-monitord. Terrarium has no such daemon.
     #[arg(short = 'Q', long, hide = true)]
     quit: bool,
     #[command(flatten)]

@@ -1,7 +1,8 @@
 //! `lxc-snapshot`: saves and restores copies of a stopped container. See lxc-snapshot(1).
 //!
-//! A snapshot is the directory `NAME/snaps/snapN`. It holds `config`, the time in `ts`, an optional
-//! `comment`, and `rootfs`, which for a layered container is a copy of only the writable layer.
+//! A snapshot is the directory `NAME/snaps/snapN`. It holds the files `config`, `ts` (the time) and
+//! optionally `comment`, and the directory `rootfs`. For a layered container, `rootfs` is a copy of
+//! only the writable layer.
 
 use std::ffi::OsString;
 use std::fs;
@@ -164,7 +165,8 @@ fn restore_in_place(place: &ContainerDir, mut saved: Spec, text: &str) -> Result
     }
     fs::rename(&staged, &root).at(&root)?;
     remove(&replaced);
-    // The container may have been renamed since, so the saved config can name an old path.
+    // The container may have been renamed since the snapshot was taken, so the saved config may
+    // contain an old path.
     saved.layers.iter_mut().for_each(|layers| layers.upper.clone_from(&root));
     saved.rootfs = root;
     copy::write_identity(place, place, &saved, text, Keep { hostname: true, mac: true })

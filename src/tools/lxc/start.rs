@@ -160,14 +160,15 @@ fn stay_at_console(launch: &Launch) -> Result<i32, Error> {
     Ok(if let Ok(Reply::Ended(code)) = client.receive() { code } else { 0 })
 }
 
-/// Starts a stopped container in the background, with `command` as its init unless that is empty.
+/// Starts a stopped container in the background. If `command` is not empty, it runs as the
+/// container's init.
 pub fn begin(place: &ContainerDir, command: Vec<String>) -> ExitCode {
     let args = std::iter::once("--".into()).chain(command);
     run_lxc_start(place, &args.collect::<Vec<_>>())
 }
 
 /// Runs `lxc-start` as a separate process. A reopened world repeats the command line of each
-/// monitor, so that must be a plain `lxc-start` and not, say, `lxc-copy`.
+/// monitor, so that command line must be a plain `lxc-start` and not, for example, `lxc-copy`.
 pub(super) fn run_lxc_start(place: &ContainerDir, args: &[String]) -> ExitCode {
     let mut command = Command::new("/proc/self/exe");
     command.arg0("lxc-start").arg(format!("--name={}", place.name)).arg("-P").arg(&place.lxcpath);

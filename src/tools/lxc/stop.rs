@@ -16,7 +16,7 @@ use crate::sys;
 
 /// How long a newly started init may take to install a handler for the halt signal.
 const HANDLER_TIMEOUT: Duration = Duration::from_secs(10);
-/// How often that is checked.
+/// How often to check whether init has installed that handler.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 #[derive(Parser, Debug)]
@@ -43,7 +43,7 @@ struct Stop {
     /// Do not kill it after the timeout
     #[arg(long)]
     nokill: bool,
-    // There are no locks to avoid.
+    // This option has no effect, because Terrarium takes no locks here.
     #[arg(long, hide = true)]
     nolock: bool,
     #[command(flatten)]
@@ -117,8 +117,9 @@ pub(super) fn kill(client: &mut Client) -> Result<(), Error> {
     client.wait_for_end(None).map(drop).doing(|| "lxc monitor")
 }
 
-/// Returns true if a container's init catches or blocks a signal. The kernel discards any other
-/// signal to an init except SIGKILL, for example while a script has not yet run its `trap`.
+/// Returns true if a container's init catches or blocks the signal. The kernel discards a signal
+/// that init neither catches nor blocks, except SIGKILL. That happens, for example, when an init
+/// script has not yet run its `trap` command.
 fn handles(pid: i32, signal: i32) -> bool {
     let masks = ["SigCgt:", "SigBlk:"].map(|mask| sys::signals(pid, mask));
     signal == libc::SIGKILL

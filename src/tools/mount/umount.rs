@@ -42,7 +42,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
             if flags == 0 {
                 server.iter().for_each(control::wait_for_end);
             } else if let Ok(keeper) = Client::connect(&wire::socket_path()) {
-                // The daemon runs until its last user leaves, so report the unmount now.
+                // The daemon keeps running while any process still uses the mount, so report the
+                // unmount now.
                 let ended = What::Process(Ended { how: "unmounted".into() });
                 keeper.report(&format!("mount:{}", target.display()), ended);
             }

@@ -1,8 +1,9 @@
 //! The package managers: `apt`, `apt-get`, `apt-cache`, `dpkg`, `yum`, `dnf`, `pacman` and `apk`.
 //!
 //! A world has no network and no repository. A package counts as installed only if its commands
-//! exist. On a server those are this program's own tools and the host's programs. In a container,
-//! installing links the former and copies the latter. Any other package is refused by name.
+//! exist. On a server, the available commands are this program's own tools and the host's programs.
+//! In a container, installing a package links this program's tools and copies the host's programs.
+//! A package that neither source provides is refused with an error that names it.
 
 mod installer;
 mod request;

@@ -72,7 +72,8 @@ pub(super) fn hostnamectl(args: &[OsString]) -> ExitCode {
 /// The editors that can replace a missing one, in order of preference.
 const EDITORS: &[&str] = &["vim", "vi", "nano", "nvim", "emacs", "ed"];
 
-/// `vim`, `vi` and `nano`: runs the host's editor of that name, or else `$EDITOR` or any other.
+/// `vim`, `vi` and `nano`: runs the host's editor of that name. If that editor is missing, runs
+/// `$EDITOR` or another installed editor.
 pub fn editor(args: &[OsString]) -> ExitCode {
     let called = super::own_name();
     let chosen = std::env::var_os("EDITOR").filter(|own| !own.is_empty());
@@ -82,7 +83,8 @@ pub fn editor(args: &[OsString]) -> ExitCode {
     let Some((name, path)) = found else { return fail(Message::new("editor-none"), 127) };
     if name != called {
         warn(Message::new("editor-replaced").with("editor", name.display()));
-        // Vi hides that message at once, and a user who expected nano may not know how to quit.
+        // Vi immediately hides the notice about the substitute editor, and a user who expected nano
+        // may not know how to quit vi.
         let is_vi = [&name, &called].map(|name| name.as_encoded_bytes().starts_with(b"vi"));
         if is_vi == [true, false] && std::io::stdin().is_terminal() {
             eprintln!("{}", Message::new("editor-vi"));

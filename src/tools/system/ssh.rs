@@ -87,12 +87,13 @@ impl Target {
         }
     }
 
-    /// Expands a remote path in the target's shell. Returns each match's file name, and a path
-    /// through which this process can reach it.
+    /// Expands a remote path in the target's shell. For each match, returns the file name and a
+    /// path through which this process can reach the file.
     fn expand(&self, pattern: &OsStr, is_source: bool) -> Vec<(OsString, PathBuf)> {
         let (Self::Server { holder: pid, .. } | Self::Container { pid, .. }) = self;
         let pattern = if pattern.is_empty() { OsStr::new(".") } else { pattern };
-        // Links are resolved on the target, because an absolute one would lead to our own root.
+        // Links are resolved on the target, because an absolute link would otherwise lead into our
+        // own root file system.
         let mut script = OsString::from("for f in ");
         script.push(shell_pattern(pattern, is_source));
         script.push(r#"; do printf '%s\0%s\0' "$f" "$(readlink -f -- "$f" || echo "$f")"; done"#);
@@ -102,7 +103,7 @@ impl Target {
         let entry = |pair: &[&OsStr]| {
             let mut path = OsString::from(format!("/proc/{pid}/root"));
             path.push(Path::new("/root").join(pair[1]));
-            // Keep a final slash, with which the user asks for a directory.
+            // Keep a trailing slash, because it means that the user expects a directory.
             path.push(if pair[0].as_bytes().ends_with(b"/") { "/" } else { "" });
             (Path::new(pair[0]).file_name().unwrap_or_default().to_owned(), path.into())
         };

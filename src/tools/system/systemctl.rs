@@ -1,4 +1,5 @@
-//! `systemctl` and `service`. A world has no systemd, so these know a fixed set of units.
+//! `systemctl` and `service`. A world has no systemd, so these commands support a fixed set of
+//! units.
 
 use std::ffi::OsString;
 use std::fs;
@@ -30,9 +31,9 @@ enum Unit {
     /// The brick processes. As in GlusterFS, the unit stops them, but only glusterd starts them.
     Bricks,
     Firewalld,
-    /// Stopping this unit clears the rules of `iptables`. It is active while there are any.
+    /// Stopping this unit clears the rules of `iptables`. The unit is active while any rules exist.
     Iptables,
-    /// A service whose function a world provides without a process, so it cannot be stopped.
+    /// A service that a world provides without running a process, so it cannot be stopped.
     BuiltIn,
 }
 

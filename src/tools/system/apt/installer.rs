@@ -11,10 +11,11 @@ use crate::container::runtime::{host_programs, network, store};
 use crate::container::wording::explain;
 use crate::i18n::Message;
 
-/// The directory in a container that has a file for each installed package, listing its commands.
+/// A directory in each container. It has one file per installed package, which lists the package's
+/// commands.
 const RECORDS: &str = "/var/lib/terrarium/packages";
 
-/// The state of a package. The lists are its commands.
+/// The state of a package. The lists in the variants hold the package's commands.
 pub(super) enum Availability {
     Installed(Vec<String>),
     Installable(Vec<String>),

@@ -9,7 +9,7 @@ pub(super) enum Action {
     List {
         installed_only: bool,
     },
-    /// Updating indexes, upgrading or cleaning, none of which has anything to do in a world.
+    /// Updating indexes, upgrading or cleaning. These operations have no effect in a world.
     Refresh,
     Architecture,
     Help,
@@ -23,7 +23,7 @@ pub(super) struct Request {
     pub operands: Vec<String>,
 }
 
-/// Options whose value is a separate word, which must not be taken for a package.
+/// Options whose value is a separate word. That word must not be mistaken for a package name.
 const WITH_VALUE: &[&str] = &[
     "-o",
     "-t",

@@ -1,6 +1,6 @@
 //! The commands that format, mount and list a server's simulated spare disk.
 //!
-//! Each of them runs the host's program of the same name for everything else.
+//! For anything other than the spare disk, each command runs the host's program of the same name.
 
 pub(super) mod device;
 pub(super) mod df;

@@ -19,7 +19,7 @@ use crate::tools::system::wrapper::{exec_real, exit_code, fail, real, run, warn,
 
 /// The exit code of mount(8) for a failed mount.
 const FAILED: u8 = 32;
-/// A larger fstab is passed to mount(8) unread.
+/// An fstab that exceeds this size is passed to mount(8) without being read.
 const MAX_FSTAB_BYTES: u64 = 1 << 20;
 
 /// A mount request from the command line or from a line of fstab.
@@ -196,7 +196,8 @@ pub(in crate::tools::system) fn mount_spare_disk_from_fstab() -> u8 {
 pub(in crate::tools::system) fn mount_rest_of_fstab(args: &[OsString]) -> u8 {
     let fstab = read_fstab();
     let adapt = |line: &str| match Request::from_fstab(line) {
-        // An empty line keeps the line numbers in mount's messages correct.
+        // Replace the entry with an empty line, so that the line numbers in mount's messages stay
+        // correct.
         Some(entry) if entry.is_spare_disk() => "\n".into(),
         Some(entry) if entry.needs_userxattr() => {
             let fields: Vec<&str> = line.split_whitespace().take(4).collect();

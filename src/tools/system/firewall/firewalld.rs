@@ -1,8 +1,8 @@
 //! `firewall-cmd`.
 //!
-//! Unlike real firewalld, every zone except `drop` and `block` accepts all traffic by default, so
-//! opening a port only records it. These settings do block traffic: rich rules that drop or reject,
-//! sources in the zones `drop` and `block`, and panic mode.
+//! Unlike in the real firewalld, every zone except `drop` and `block` accepts all traffic by
+//! default, so opening a port only records the setting. These settings do block traffic: rich rules
+//! that drop or reject, sources in the zones `drop` and `block`, and panic mode.
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -192,7 +192,8 @@ fn run(options: &[(String, String)]) -> Result<u8, Message> {
     Ok(0)
 }
 
-/// Returns the output of an option that only reads the settings, or `None` for any other option.
+/// Returns the output of an option that only reads the settings. Returns `None` if the option is
+/// not of that kind.
 fn describe(current: &Settings, zone: &str, option: &str) -> Option<String> {
     let values = |kind: &str| {
         let entries = current.entries.iter().filter(|it| it.zone == zone && it.kind == kind);

@@ -1,8 +1,9 @@
-//! `iptables`, `firewall-cmd` and `ufw` for a server. The host does not need any of them.
+//! `iptables`, `firewall-cmd` and `ufw` for a server. None of them needs to be installed on the
+//! host.
 //!
 //! Each front end keeps its own settings and converts them to [`rule::Chain`]s. The `nftables`
-//! module loads those into a separate table in the server's network namespace, so the kernel really
-//! drops the packets. Only IPv4 is filtered.
+//! module loads those chains into a separate table in the server's network namespace, so the kernel
+//! really drops the packets. Only IPv4 is filtered.
 
 pub(super) mod firewalld;
 pub(super) mod iptables;

@@ -14,7 +14,7 @@ use super::rule::{CHAINS, Chains, Rule, Test, Verdict, netmask};
 use crate::i18n::Message;
 use crate::sandbox::netlink::attribute;
 
-/// The most kernel rules in a table. All of them must fit in one netlink message.
+/// The maximum number of kernel rules in a table. All of them must fit in one netlink message.
 const MAX_RULES: usize = 250;
 /// The only register that is used, apart from the verdict register 0.
 const REGISTER: i32 = libc::NFT_REG_1;
@@ -93,7 +93,7 @@ fn compile(rule: &Rule) -> Vec<Vec<u8>> {
     lists.into_iter().map(|list| [list, verdict.clone()].concat()).collect()
 }
 
-/// Returns alternative expression lists, of which any one must match.
+/// Returns alternative expression lists. The test matches if any one of the lists matches.
 fn compile_test(test: &Test, negated: bool) -> Vec<Vec<u8>> {
     let operator = |is_equal| if is_equal { libc::NFT_CMP_EQ } else { libc::NFT_CMP_NEQ };
     let compare = |operator, value: &[u8]| {

@@ -60,7 +60,7 @@ pub(super) enum Test {
     InputInterface(String),
     OutputInterface(String),
     Protocol(u8),
-    /// Inclusive ranges, of which any one must match.
+    /// Inclusive port ranges. The condition holds if the port is in any of them.
     SourcePorts(Vec<(u16, u16)>),
     DestinationPorts(Vec<(u16, u16)>),
     IcmpType(u8),
@@ -70,7 +70,7 @@ pub(super) enum Test {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Rule {
-    /// The conditions, sorted, each with a flag that is true if it is negated.
+    /// The sorted conditions. Each has a flag that is true if the condition is negated.
     pub tests: Vec<(Test, bool)>,
     pub verdict: Verdict,
     pub comment: Option<String>,
