@@ -39,7 +39,7 @@ fn commands_do_not_wait_for_a_paused_node() {
     assert!(text.contains("n3 is paused"), "{text}");
 }
 
-/// This includes links between machines that are not exchanging messages.
+/// `lab heal` also restores links between machines that are not exchanging messages.
 #[test]
 fn heal_ends_every_cut() {
     let text = in_a_world("lab cut server1 server3; lab cut n1 n2; lab heal; lab status --json");
@@ -47,7 +47,8 @@ fn heal_ends_every_cut() {
     assert_eq!(status["links"], serde_json::json!([]), "{text}");
 }
 
-/// A node that was frozen only after starting could already have held an election.
+/// The node must start frozen. If it were frozen only after starting, it could already have held an
+/// election.
 #[test]
 fn a_node_started_in_a_frozen_world_is_frozen() {
     let text = in_a_world(

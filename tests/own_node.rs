@@ -144,7 +144,7 @@ fn a_broken_program_gets_one_clear_failure_and_leaves_nothing_behind() {
     assert_eq!(failure(&test(&home, &[], &["no-such-interpreter"]))["rule"], "cannot-start");
 }
 
-/// `raft watch` starts the screen on this world, with the same environment.
+/// Opens the world that `raft watch` would show on the screen, with the same environment.
 #[test]
 fn a_watched_cluster_survives_the_loss_of_its_leader() {
     if !has_tools(&["python3"]) {

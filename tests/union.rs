@@ -379,8 +379,8 @@ umount mnt
     );
 }
 
-/// For a large directory that is only listed, few attributes are cached and only its names are
-/// watched. Direct changes must still be visible.
+/// If a large directory is only listed, the union caches few attributes and watches only the names
+/// in the directory. Changes made directly in a branch must still be visible.
 #[test]
 fn a_large_directory_that_is_only_listed_shows_direct_changes() {
     run_script(

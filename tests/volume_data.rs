@@ -215,8 +215,9 @@ fn a_quorum_of_stale_replicas_refuses_writes() {
     assert_eq!(read(&world.disk(0).join("f")), "2 has all");
 }
 
-/// A replica that missed a replacement renames the old file. That must count as missing the rename
-/// too, so that self-heal repairs both names.
+/// If a replica missed the replacement of a file, a later rename moves the old file on that
+/// replica. The replica must be marked as having missed the rename too, so that self-heal repairs
+/// both names.
 #[test]
 fn renaming_a_stale_entry_is_healed() {
     let mut world = World::new(3, 3);

@@ -148,7 +148,8 @@ fn test(args: &TestArgs) -> Result<ExitCode, ExitCode> {
     Ok(results.finish())
 }
 
-/// Learns the node's dialect, and then replaces this process with the screen.
+/// Runs the startup stage to learn the node's message format (its dialect), and then replaces this
+/// process with the screen.
 fn watch(node: &NodeArgs) -> Result<ExitCode, ExitCode> {
     if is_inside() {
         return Err(fail("raft watch", &Message::new("inside-already"), 2));

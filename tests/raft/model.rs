@@ -192,8 +192,8 @@ impl Cluster {
     }
 
     /// "If a log entry is committed in a given term, then that entry will be present in the logs of
-    /// the leaders for all higher-numbered terms". An entry counts as committed in the term of the
-    /// entry whose commit also committed it.
+    /// the leaders for all higher-numbered terms". This checks the leaders whose term is higher
+    /// than that of the newest committed entry.
     fn leaders_are_complete(&self) -> bool {
         let Some(newest) = self.committed.values().max() else { return true };
         let later = self.leaders.range(newest + 1..);

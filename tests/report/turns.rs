@@ -12,7 +12,7 @@ use terrarium::world::{Event, What};
 
 use crate::class::typed;
 
-/// A snapshot shows the state after the command that caused the turning point, and the last one
+/// A snapshot shows the state after the command that caused the turning point. The last snapshot
 /// shows the last disk scan.
 #[test]
 fn a_snapshot_matches_its_caption() {

@@ -208,7 +208,8 @@ fn a_moment_file_can_be_replayed() {
     assert!(!replay.key(KeyCode::Char('q').into()));
 }
 
-/// Other input goes to the shell and pauses the script. The digits then stop looking like keys.
+/// Other input from the presenter goes to the shell and pauses the script. The digits of the answer
+/// choices are then no longer highlighted as keys.
 #[test]
 fn the_presenter_can_type_other_commands() {
     let mut stage = hall();
@@ -260,7 +261,8 @@ fn the_presenter_key_reveals_the_answer() {
     assert_eq!(after(&mut stage, 3), "tim");
 }
 
-/// All questions are asked before any command runs. Then the one whose answer is known is shown.
+/// All questions are asked before any command runs. Afterwards the screen shows the question whose
+/// answer is known.
 #[test]
 fn questions_are_asked_in_order() {
     let mut stage = hall();
@@ -306,8 +308,8 @@ fn frozen_time_never_blocks_the_presenter() {
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Undo)]);
 }
 
-/// Text at the prompt is cleared, a running program is awaited, and a shell that has exited is
-/// restarted.
+/// Before typing, the script clears any text at the prompt, waits for a running program, and
+/// restarts the shell if it has exited.
 #[test]
 fn the_shell_is_made_ready_before_typing() {
     let mut stage = hall();

@@ -332,7 +332,8 @@ fn a_full_screen_program_gets_every_key() {
     assert_eq!(stage.effects, [Effect::Lesson(Wish::Check)]);
 }
 
-/// Its prompt has no marks, so it gets Tab, digits and `?`. Esc remains the prefix.
+/// The prompt of a container shell has no OSC 133 marks, so that shell receives Tab, digits and
+/// `?`. Esc remains the prefix key.
 #[test]
 fn a_containers_shell_has_its_own_tab() {
     let mut stage = Stage::lab("en", 80, 24);
@@ -395,7 +396,7 @@ fn a_wrong_answer_keeps_its_question() {
     assert_eq!(asked(&stage).as_deref(), Some("notice"));
 }
 
-/// This holds for short choices and at every width.
+/// The acknowledgement appears at every width, even if the choices are short.
 #[test]
 fn an_answer_that_cannot_be_checked_yet_is_acknowledged() {
     for (width, height) in [(80, 24), (120, 24), (120, 40)] {

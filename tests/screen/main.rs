@@ -103,7 +103,8 @@ fn captions_describe_the_cluster() {
     }
 }
 
-/// Colour means term, settled means bright, and granted and refused votes differ.
+/// The colour of a node shows its term, and a bright shade marks a settled state. Granted and
+/// refused votes look different.
 #[test]
 fn colours_encode_term_and_outcome() {
     let ground = |paint| {

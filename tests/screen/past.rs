@@ -44,8 +44,8 @@ fn the_arrows_move_in_time() {
     assert_eq!(seen(stage.act(Action::Time(now + 60_000_000))), None, "until it is now again");
 }
 
-/// Before the cluster was replaced, it shows the old leaders. Before a volume existed, it shows the
-/// later periods.
+/// When rewound to before the cluster was replaced, the timeline shows the old leaders. When
+/// rewound to before a volume existed, it shows the later periods.
 #[test]
 fn the_timeline_follows_a_rewind() {
     let after = |story: super::story::Story| {
@@ -184,8 +184,8 @@ fn a_new_candidacy_starts_without_votes() {
     assert!(story.world().raft.nodes["n3"].votes.is_empty());
 }
 
-/// They agree even if another event was reported late. A truncation, a defeated candidate and the
-/// commit of an older term's entry are all key moments.
+/// The caption and the "why" page agree even if another event was reported late. A truncation, a
+/// defeated candidate and the commit of an entry from an older term are all key moments.
 #[test]
 fn the_caption_and_why_describe_the_same_key_moment() {
     let mut stage = Stage::lab("en", 160, 40);

@@ -43,7 +43,7 @@ struct Stop {
     /// Do not kill it after the timeout
     #[arg(long)]
     nokill: bool,
-    // This option has no effect, because Terrarium takes no locks here.
+    // This option has no effect, because there are no locks to skip.
     #[arg(long, hide = true)]
     nolock: bool,
     #[command(flatten)]
