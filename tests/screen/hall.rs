@@ -208,7 +208,8 @@ fn a_moment_file_can_be_replayed() {
     assert!(!replay.key(KeyCode::Char('q').into()));
 }
 
-/// Other input goes to the shell and pauses the script. The digits then stop looking like keys.
+/// Other input from the presenter goes to the shell and pauses the script. The digits of the answer
+/// choices are then no longer highlighted as keys.
 #[test]
 fn the_presenter_can_type_other_commands() {
     let mut stage = hall();
@@ -225,8 +226,8 @@ fn the_presenter_can_type_other_commands() {
     );
 }
 
-/// The next press reveals the answer, whether or not the audience answered, and the script
-/// continues. Faults outside the script are repaired first.
+/// The next press of the presenter's key reveals the answer, whether or not the audience answered,
+/// and the script continues. Faults that the script did not cause are repaired first.
 #[test]
 fn the_presenter_key_reveals_the_answer() {
     let mut stage = hall();
@@ -260,7 +261,8 @@ fn the_presenter_key_reveals_the_answer() {
     assert_eq!(after(&mut stage, 3), "tim");
 }
 
-/// All questions are asked before any command runs. Then the one whose answer is known is shown.
+/// All questions are asked before any command runs. Afterwards the screen shows the question whose
+/// answer is known.
 #[test]
 fn questions_are_asked_in_order() {
     let mut stage = hall();
@@ -289,8 +291,8 @@ fn questions_are_asked_in_order() {
     );
 }
 
-/// A command that waits in frozen time is interrupted. If time was thawed too early, the step
-/// restarts.
+/// A command that is waiting while time is frozen is interrupted. If time was unfrozen too early,
+/// the step restarts.
 #[test]
 fn frozen_time_never_blocks_the_presenter() {
     let mut stage = hall();
@@ -306,8 +308,8 @@ fn frozen_time_never_blocks_the_presenter() {
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Undo)]);
 }
 
-/// Text at the prompt is cleared, a running program is awaited, and a shell that has exited is
-/// restarted.
+/// Before typing, the script clears any text at the prompt, waits for a running program, and
+/// restarts the shell if it has exited.
 #[test]
 fn the_shell_is_made_ready_before_typing() {
     let mut stage = hall();
@@ -339,8 +341,8 @@ fn the_presenter_key_scrolls_and_closes_a_page() {
     assert_eq!(stage.ui.page, None);
 }
 
-/// If the step has become impossible, the key runs the check, and two more presses restart the
-/// step.
+/// If the step has become impossible, the presenter's key runs the check, and two more presses
+/// restart the step.
 #[test]
 fn an_impossible_step_is_restarted_and_then_skipped() {
     let mut stage = hall();
@@ -400,7 +402,8 @@ fn the_check_waits_for_a_command_to_take_effect() {
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Check)]);
 }
 
-/// A command for a deposed leader is not typed, and a full-screen program keeps its keys.
+/// A command meant for a leader that has been deposed is not typed, and a full-screen program still
+/// receives its keys.
 #[test]
 fn the_bottom_row_describes_the_next_action() {
     let mut stage = hall();
@@ -443,7 +446,7 @@ fn the_dot_key_blanks_the_screen() {
     assert!(!stage.press("<pgdn>").draw().trim().is_empty());
 }
 
-/// After the last command and answer, the key checks the step and then moves on.
+/// After the last command and answer, the presenter's key checks the step and then moves on.
 #[test]
 fn the_presenter_key_moves_to_the_next_step_and_lab() {
     let mut stage = hall();
