@@ -27,12 +27,12 @@ steps:
       Joining the pool gives a server the configuration, but no data. Servers and volumes are
       managed separately, so each volume can use a different set of servers.
     says:
-      writer: The writer has had no errors, and none of its numbers is missing.
+      writer: The writer has had no errors, and no number is missing from its file.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not
-        interrupt it.
+        The writer got an error, so the volume was unavailable for a while. This step must not cause
+        an outage.
     predict:
       files:
         ask: Will server4 store any files of gv0 once it has joined the pool?
@@ -44,8 +44,8 @@ steps:
   grow:
     title: Expand the volume
     goal: |
-      Add a brick on server4 to gv0, and **rebalance** the volume, which moves files to the bricks
-      that their names now hash to. Watch the files move in the diagram.
+      Add a brick on server4 to gv0, and **rebalance** the volume, which moves each file to the
+      brick that its name now hashes to. Watch the files move in the diagram.
 
       server4 is already in the pool, and the writer is running.
     do:
@@ -66,14 +66,14 @@ steps:
       moved-saw: No file has moved yet.
       moved-look: '`gluster volume rebalance gv0 status`'
       received: The brick of server4 stores some of the files.
-      received-saw: It has none of the {fruit} files yet.
+      received-saw: That brick has none of the {fruit} files yet.
       received-look: '`ssh server4 ls -l /data/brick1/gv0`'
-      writer: The writer has had no errors, and none of its numbers is missing.
+      writer: The writer has had no errors, and no number is missing from its file.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not
-        interrupt it.
+        The writer got an error, so the volume was unavailable for a while. This step must not cause
+        an outage.
     predict:
       share:
         ask: How many of the 24 files will the rebalance move?
@@ -99,7 +99,7 @@ steps:
       - The old brick leaves the volume immediately. Where else are the files stored?
     debrief: >-
       `replace-brick` swaps in an empty brick and marks it as out of date. The self-heal daemon then
-      fills it from the other replicas, which are a majority and keep serving in the meantime. The
+      fills it from the other two replicas. They are a majority, so they keep serving clients. The
       same command replaces a failed disk.
     says:
       replaced: gv0 has three running bricks, and one of them is on server4.
@@ -108,12 +108,12 @@ steps:
       healed: The new brick has all 24 files.
       healed-saw: Some files have not been copied yet.
       healed-look: '`gluster volume heal gv0 info`'
-      writer: The writer has had no errors, and none of its numbers is missing.
+      writer: The writer has had no errors, and no number is missing from its file.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not
-        interrupt it.
+        The writer got an error, so the volume was unavailable for a while. This step must not cause
+        an outage.
     predict:
       source:
         ask: Where does the new brick get its files from?
@@ -142,7 +142,8 @@ steps:
       - '`start` takes the brick''s hash range away and runs a rebalance.'
     debrief: |
       `remove-brick … start` gave the brick's hash range to the other bricks and moved its files
-      there. `commit` then removed the empty brick. Until you commit, `stop` cancels the removal.
+      there. `commit` then removed the empty brick. Before you commit, `stop` can cancel the
+      removal.
 
       `remove-brick … force` skips the migration, so the brick's files disappear from the volume.
     says:
@@ -152,12 +153,12 @@ steps:
       forced: >-
         The brick was removed before its files had moved, so they are missing from the volume. Use
         `start`, wait, and then `commit`.
-      writer: The writer has had no errors, and none of its numbers is missing.
+      writer: The writer has had no errors, and no number is missing from its file.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not
-        interrupt it.
+        The writer got an error, so the volume was unavailable for a while. This step must not cause
+        an outage.
     predict:
       files:
         ask: After `start` and `commit`, where are the files that server4 stored?
@@ -185,12 +186,12 @@ steps:
       left: server4 is running but has left the pool, and the other servers are connected.
       left-saw: server4 is still a member, or a server is down.
       left-look: '`gluster pool list`'
-      writer: The writer has had no errors, and none of its numbers is missing.
+      writer: The writer has had no errors, and no number is missing from its file.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not
-        interrupt it.
+        The writer got an error, so the volume was unavailable for a while. This step must not cause
+        an outage.
     predict:
       busy:
         ask: Can a server leave the pool while it has a brick of a volume?
@@ -216,13 +217,13 @@ steps:
       `gluster volume get gv0 all` lists all options, and `gluster volume info gv0` lists those that
       you have changed.
 
-      Unlike the earlier steps, this change was visible to the writer, because that is the purpose
-      of the option.
+      Unlike the earlier steps, this one affected the writer, because the option is meant to block
+      writes.
     says:
       refused: The writer got the error "Read-only file system".
-      refused-saw: None of its writes has been refused yet.
+      refused-saw: No write has been refused yet.
       writable: The volume is writable again.
-      writable-saw: It is still read-only.
+      writable-saw: The volume is still read-only.
       writable-look: '`gluster volume get gv0 features.read-only`'
     predict:
       remount:

@@ -30,7 +30,7 @@ steps:
         options:
           'yes': 会
           'no': 不会
-        because: 它上面还没有 gv0 的 brick。
+        because: server4 上还没有 gv0 的 brick。
 
   grow:
     title: 扩容
@@ -44,14 +44,14 @@ steps:
       - 等文件开始迁移后，查看进度。
       - 查看新的 brick。
     hints:
-      - 每个 brick 负责一段哈希区间。只有哈希值改属其他 brick 的文件才需要迁移。
+      - 每个 brick 负责一段哈希区间。文件的哈希值划归另一个 brick 后，文件才需要迁移。
     debrief: 再平衡为新 brick 分配了哈希区间，并且只迁移了归属发生变化的文件。客户端在运行中切换到了新的布局，所以写入程序没有受到影响。
     says:
       moved: 再平衡已迁移了文件。
       moved-saw: 还没有文件被迁移。
       moved-look: '`gluster volume rebalance gv0 status`'
       received: server4 的 brick 分到了一部分文件。
-      received-saw: 它上面还没有任何 {fruit} 文件。
+      received-saw: 该 brick 上还没有任何 {fruit} 文件。
       received-look: '`ssh server4 ls -l /data/brick1/gv0`'
       writer: 写入程序没有遇到错误，写下的数字也没有缺失。
       writer-saw: 有写入失败，或者 /mnt/gv0/counter 不完整。
@@ -65,14 +65,14 @@ steps:
           some: 一部分
           all: 全部
         against: 请比较再平衡前后各 brick 的内容。
-        because: 只有哈希值改属其他 brick 的文件才需要迁移。
+        because: 文件的哈希值划归另一个 brick 后，文件才需要迁移。
 
   migrate:
     title: 把 brick 迁移到另一台服务器
     goal: |
       用 server4 上的新 brick 替换 server3 上的 brick，并等待新 brick 得到全部文件。
 
-      这一步的 gv0 有三个**副本**，即三个 brick 各保存一份全部文件。写入程序正在运行。
+      这一步的 gv0 有三个**副本**，即每个文件在三个 brick 上各有一份。写入程序正在运行。
     do:
       - 替换 brick。
       - 等修复开始后，查看新的 brick。
@@ -146,7 +146,7 @@ steps:
       - 列出存储池的成员。
     hints:
       - server3 的 brick 上的文件会怎样？
-    debrief: 服务器上没有 brick 时才能退出存储池。要让一台服务器下线，应先用 `replace-brick` 迁移或用 `remove-brick` 清空它的 brick，再执行 `peer detach`。
+    debrief: 服务器上没有 brick 时才能退出存储池。要让一台服务器下线，应先用 `replace-brick` 迁走它的 brick（或用 `remove-brick` 清空），再执行 `peer detach`。
     says:
       left: server4 仍在运行但已退出存储池，其他服务器保持连接。
       left-saw: server4 仍是存储池的成员，或者有服务器已停止。
@@ -179,7 +179,7 @@ steps:
       与前几步不同，这次修改影响了写入程序，而这正是该选项的用途。
     says:
       refused: 写入程序收到了错误「Read-only file system」。
-      refused-saw: 它的写入还没有被拒绝过。
+      refused-saw: 还没有写入被拒绝。
       writable: 卷已恢复可写。
       writable-saw: 卷仍是只读的。
       writable-look: '`gluster volume get gv0 features.read-only`'

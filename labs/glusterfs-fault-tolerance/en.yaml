@@ -35,7 +35,7 @@ steps:
       24007 and the ports from 49152 upwards between them.
     says:
       three: server2 and server3 are connected members of the pool.
-      three-saw: At least one of them is missing.
+      three-saw: At least one of the two servers is missing.
       three-look: '`gluster pool list`'
     predict:
       knows:
@@ -56,9 +56,9 @@ steps:
     do:
       - Create the volume with three replicas on three bricks.
       - Start it.
-      - List its processes. Each brick has one.
+      - List the volume's processes, one per brick.
     hints:
-      - '`replica 3` means that each group of three bricks has identical contents.'
+      - '`replica 3` means that three bricks store identical contents.'
       - If one of three copies is lost, the other two are still a majority.
     debrief: |
       `gluster volume info gv0` shows `1 x 3 = 3`: one replica set of three bricks. Each brick has
@@ -72,14 +72,15 @@ steps:
       replica-saw: gv0 does not exist, or has a different layout.
       replica-look: '`gluster volume info gv0`'
       started: gv0 is started.
-      started-saw: It is not started.
+      started-saw: gv0 is not started.
       started-look: '`gluster volume info gv0`'
-      servers: Its three bricks are online, each on a different server.
+      servers: The three bricks are online, each on a different server.
       servers-saw: A brick is offline, or two bricks share a server.
       servers-look: '`gluster volume status gv0`'
       not-three: >-
         gv0 does not have **three copies on three servers**. Without `replica 3`, each file exists
-        only once. With two copies, or two on one server, a single failure leaves no majority.
+        only once. With only two copies, or with two bricks on one server, one failure leaves no
+        majority.
       taken: The directories for gv0 are already bricks of another volume.
       marked: >-
         These directories were bricks of a volume that has been deleted. Add `force` to reuse them.
@@ -99,7 +100,7 @@ steps:
         because: A write needs two of the three copies, so one server may fail.
 
   mount:
-    title: Mount it and write a file
+    title: Mount the volume and write a file
     goal: Mount the volume on /mnt/gv0, and write something to a new file `{note}` there.
     do:
       - Mount the volume.
@@ -122,11 +123,12 @@ steps:
       mounted-saw: The volume is not mounted on /mnt/gv0.
       mounted-look: '`mount`'
       everywhere: '`{note}` was written through the volume, and is on all three bricks.'
-      everywhere-saw: It is missing from a brick, is empty, or bypassed the volume.
+      everywhere-saw: The file is empty, is not on every brick, or was not written via the mount.
       everywhere-look: >-
         `for s in server1 server2 server3; do ssh $s cat /data/brick1/gv0/{note}; done`
       one-too-high: >-
-        You mounted the volume on /mnt instead of /mnt/gv0, which is now hidden. Unmount it first.
+        You mounted the volume on /mnt, so it hides the directory /mnt/gv0. Unmount /mnt, then mount
+        on /mnt/gv0.
       bound-the-brick: >-
         You mounted **the directory of a brick** on /mnt/gv0, not the volume. Files written there
         stay on this server and have no copies. This is a very common mistake.
@@ -161,18 +163,18 @@ steps:
       nothing: it stops only the management daemon, and the brick keeps serving.
 
       {victim} missed your write, and the other two bricks have recorded that. The next step uses
-      these records to repair it.
+      these records to repair its brick.
     says:
       missed: The running bricks have recorded what {victim} missed.
       missed-saw: '{victim} has not missed anything yet.'
       missed-look: '`gluster volume heal gv0 info`'
       deleted: '`{note}` was removed from the volume, but this step needs it.'
       whole-server: >-
-        You stopped all of {victim}, as in a power failure. This step kills only its brick. Start
-        the server again, then kill the brick.
+        You stopped the whole server {victim}, as in a power failure. This step kills only its
+        brick. Start the server again, then kill the brick.
       wrong-brick: >-
-        The brick of another server is down. This step kills only the brick of {victim}, so start
-        the others again first.
+        The brick of another server is down. This step kills only the brick of {victim}, so restart
+        the other bricks first.
       only-the-manager: >-
         You stopped **glusterd**, the management daemon. The brick process, glusterfsd, is still
         running on {victim} and still receives data. Kill the brick instead.
@@ -200,14 +202,14 @@ steps:
     goal: |
       Start the brick of {victim} again, and watch it catch up.
 
-      It missed the file `{during}` while it was down. Do not copy anything yourself: the self-heal
-      daemon does that.
+      The brick missed the file `{during}` while it was down. Do not copy anything yourself: the
+      self-heal daemon does that.
     do:
       - >-
         While the brick is still down, list the entries that need healing. `/` is the directory that
         lacks the new file.
       - Start the missing bricks.
-      - Once {during} is healed, confirm that every count is 0.
+      - Once {during} is healed, confirm that each brick lists 0 entries.
       - List the brick of {victim}.
     hints:
       - Which bricks list entries in `heal info`?
@@ -233,14 +235,14 @@ steps:
         to heal. Just start the brick instead.
     predict:
       knows:
-        ask: Where is it recorded what {victim} has missed?
+        ask: Where are the writes that {victim} missed recorded?
         options:
           survivors: on the two bricks that kept running
           victim: on the brick that was down
           nobody: nowhere; all files must be compared
         against: A brick can only record a write that it received.
         because: >-
-          A brick that is down cannot record anything. The bricks where the write succeeded do.
+          A brick that is down cannot record anything, so the bricks that took the write record it.
 
   quorum:
     title: Losing the quorum
@@ -255,8 +257,8 @@ steps:
       - 'The volume needs a **quorum**: a majority of two out of three.'
     debrief: |
       One copy is not a majority (a **quorum**), so the volume stops serving and reports
-      `Transport endpoint is not connected`. No data is lost, and it works again as soon as a second
-      brick returns.
+      `Transport endpoint is not connected`. No data is lost, and the volume works again as soon as
+      a second brick returns.
 
       The reason is the same as in Raft: if a minority accepted writes, the copies could diverge.
       Volumes with three replicas use `cluster.quorum-type auto` by default. Volumes with two do
@@ -288,11 +290,11 @@ steps:
   split-brain:
     title: Cause a split-brain
     goal: |
-      Make server1 and server2 fail **in turn**, and write to `{note}` each time while only one of
-      them is running.
+      Make server1 and server2 fail **in turn**, and write to `{note}` during each failure, while
+      only one server is running.
 
       A volume with three replicas would refuse these writes. This step therefore uses gv1, which
-      has only two. It is mounted on /mnt/gv1, and `{note}` contains 0.
+      has only two replicas. gv1 is mounted on /mnt/gv1, and `{note}` contains 0.
     do:
       - Stop one whole server.
       - Write to the file.
@@ -316,7 +318,7 @@ steps:
       safely, add an arbiter: a third brick that keeps the metadata but no file contents.
     says:
       split: '{note} is in split-brain.'
-      split-saw: It is not in split-brain yet.
+      split-saw: The file is not in split-brain yet.
       split-look: '`gluster volume heal gv1 info split-brain`'
       refused: Reading {note} fails with "Input/output error".
       refused-saw: Reading does not fail with that error yet.
@@ -325,8 +327,8 @@ steps:
         `{note}` is no longer on the volume, and a new file would not have its history. If you only
         renamed it, rename it back.
       healed-between: >-
-        Both servers were running at the same time, so the missed write was healed. The server with
-        the write must fail **before** the other one returns. Try again.
+        Both servers were running at the same time, so the missed write was healed. The server that
+        received the write must stop **before** the other one returns. Try again.
       both-down: Both servers are down, so no write can succeed. Start one of them, then write.
       server1-next: >-
         Both servers are down, and only server2 has your write. Now start server1, which missed it.
@@ -339,7 +341,7 @@ steps:
           second: the last value written
           error: an error (Input/output error)
         against: Each copy says that the other is out of date. How could the client choose?
-        because: Each copy marks the other as out of date, and the volume does not guess.
+        because: Each copy marks the other as out of date, and GlusterFS cannot know which is right.
 
   resolve:
     title: Resolve the split-brain
@@ -367,12 +369,12 @@ steps:
       zero-saw: Some entries still need healing, or a brick is offline.
       zero-look: '`gluster volume heal gv1 info`'
       equal: Both bricks have {m}, the value that was written last.
-      equal-saw: They differ, or the file was overwritten instead of healed.
+      equal-saw: The copies differ, or the file was overwritten instead of healed.
       equal-look: >-
         `ssh server1 cat /data/brick1/gv1/{note}`, `ssh server2 cat /data/brick1/gv1/{note}`
       the-older: >-
-        The newest copy can no longer be chosen: you kept the other one, or changed the file since.
-        Writing {m} again does not restore it. Use `latest-mtime`.
+        The newest copy can no longer be chosen: you kept the older copy, or changed the file
+        afterwards. Writing {m} again does not restore it. Use `latest-mtime`.
       not-by-itself: >-
         The file is still in split-brain. The self-heal daemon cannot choose a copy, so you have to.
     predict:

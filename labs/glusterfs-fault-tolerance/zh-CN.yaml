@@ -1,7 +1,7 @@
 title: GlusterFS：容错
 asks: 安装配置 GlusterFS，启动容错机制，将配置好的分布式文件系统挂载到 LXC 容器里
 about: |
-  你将搭建一个 GlusterFS **卷**，即跨越三台服务器、每个文件保存三份的文件系统。每台服务器把自己的那一份存放在称为 **brick**（存储块）的目录中。随后你会杀掉一个 brick 进程，观察读写能否继续、它恢复后如何补齐数据，以及再坏一个会怎样。最后，在两副本的卷上制造并解决一次**脑裂**（split-brain）。
+  你将搭建一个 GlusterFS **卷**，它是跨越三台服务器的文件系统，每个文件保存三份。每台服务器把自己的那一份存放在称为 **brick**（存储块）的目录中。随后你会杀掉一个 brick 进程，观察读写能否继续、该 brick 恢复后如何补齐数据，以及第二个 brick 也故障时会怎样。最后，在两副本的卷上制造并解决一次**脑裂**（split-brain）。
 
   你的 shell 在 server1 上，用 `ssh server2 COMMAND` 可以在 server2 上执行命令。
 
@@ -9,7 +9,7 @@ steps:
   pool:
     title: 三台服务器组成存储池
     goal: |
-      把 server2 和 server3 加入 server1（你的 shell 所在的服务器）的**存储池**。
+      把 server2 和 server3 加入 server1 的**存储池**。你的 shell 就在 server1 上。
 
       存储池是一组互相信任、可以共同提供卷的服务器。三台服务器上都已运行管理进程 glusterd。
     do:
@@ -54,17 +54,17 @@ steps:
       为什么不用两个副本？两台服务器失去联系时，哪一台都不占多数：要么都停止服务，要么冒险接受互相冲突的写入。最后两步将演示这种情况。
     says:
       replica: gv0 是三副本的卷（1 x 3 = 3）。
-      replica-saw: gv0 不存在，或者不是这样的结构。
+      replica-saw: gv0 不存在，或者不是三副本的卷。
       replica-look: '`gluster volume info gv0`'
       started: gv0 已启动。
-      started-saw: 它还没有启动。
+      started-saw: gv0 还没有启动。
       started-look: '`gluster volume info gv0`'
       servers: 三个 brick 都在线，且位于不同的服务器上。
       servers-saw: 有 brick 不在线，或者两个 brick 在同一台服务器上。
       servers-look: '`gluster volume status gv0`'
       not-three: gv0 不是**三台服务器上的三个副本**。不写 `replica 3`，每个文件就只有一份；如果只有两个副本，或两个副本在同一台服务器上，坏一台就凑不够多数。
       taken: gv0 要用的目录已经是另一个卷的 brick。
-      marked: 这些目录曾是某个已删除的卷的 brick。要再次使用，需要加上 `force`。
+      marked: 这些目录曾用作另一个卷的 brick，该卷已删除。要再次使用，需要加上 `force`。
       not-started: 卷已创建但没有启动，所以还没有 brick 进程。
     predict:
       room:
@@ -88,7 +88,7 @@ steps:
       - 写入文件。
       - 查看三个 brick。
     hints:
-      - 客户端（即为挂载点服务的进程）会把每次写入发给所有 brick。
+      - 客户端（处理挂载点读写的进程）会把每次写入发给所有 brick。
       - 请写到 /mnt/gv0，而不是 /data/brick1/gv0。
     debrief: |
       挂载命令中的服务器只负责提供卷的配置。此后**客户端直接与三个 brick 通信**，副本也是由客户端生成的。
@@ -101,9 +101,9 @@ steps:
       mounted-saw: 卷还没有挂载到 /mnt/gv0。
       mounted-look: '`mount`'
       everywhere: '`{note}` 是通过卷写入的，三个 brick 上都有。'
-      everywhere-saw: 有的 brick 上没有它，或者它是空文件，或者它不是通过卷写入的。
+      everywhere-saw: 文件为空、不在全部 brick 上，或者不是通过挂载点写入的。
       everywhere-look: '`for s in server1 server2 server3; do ssh $s cat /data/brick1/gv0/{note}; done`'
-      one-too-high: 你把卷挂载到了 /mnt 而不是 /mnt/gv0，后者因此被遮住了。请先卸载。
+      one-too-high: 你把卷挂载到了 /mnt，遮住了目录 /mnt/gv0。请先卸载 /mnt，再挂载到 /mnt/gv0。
       bound-the-brick: 你挂载到 /mnt/gv0 的是 **brick 的目录**，而不是卷。写入的文件只在这台服务器上，没有副本。这是很常见的错误。
       another-volume: /mnt/gv0 上挂载的是另一个卷，而这一步使用 gv0。
       not-through-the-volume: 这个文件绕过了卷，所以没有被复制。请挂载卷，再到 /mnt/gv0 下重新写入。
@@ -129,7 +129,7 @@ steps:
       - 要杀掉的是 glusterfsd（brick 进程），而不是 glusterd（管理进程）。
       - 在 `gluster volume status gv0` 中，{victim} 那一行应显示 N 而不是 Y。
     debrief: |
-      一个 brick 停止后，读写仍然正常，因为三个中的两个仍是多数。验证容错必须杀掉 **brick 进程**；`systemctl stop glusterd` 说明不了问题，它只停止管理进程，brick 仍在提供服务。
+      一个 brick 停止后，读写仍然正常，因为剩下的两个 brick 仍是多数。验证容错必须杀掉 **brick 进程**；`systemctl stop glusterd` 说明不了问题，它只停止管理进程，brick 仍在提供服务。
 
       {victim} 错过了你的写入，另外两个 brick 已把这件事记录下来。下一步将依据这些记录进行修复。
     says:
@@ -137,7 +137,7 @@ steps:
       missed-saw: '{victim} 还没有错过任何写入。'
       missed-look: '`gluster volume heal gv0 info`'
       deleted: '`{note}` 已不在卷中，而这一步需要它。'
-      whole-server: 你停止了整台 {victim}，相当于断电。这一步只应杀掉它的 brick 进程。请先启动服务器，再杀掉 brick。
+      whole-server: 你停止了整台服务器 {victim}，相当于断电。这一步只应杀掉它的 brick 进程。请先启动服务器，再杀掉 brick。
       wrong-brick: 另一台服务器的 brick 已停止。这一步只应杀掉 {victim} 的 brick，请先把其他 brick 重新启动。
       only-the-manager: 你停止的是管理进程 **glusterd**。{victim} 上的 brick 进程 glusterfsd 仍在运行，照常接收数据。应当杀掉 brick 进程。
       nothing-written: brick 已停止，但此后还没有写入，尚不能说明卷具备容错能力。
@@ -162,17 +162,17 @@ steps:
     goal: |
       重新启动 {victim} 的 brick，观察它如何补齐数据。
 
-      它在停机期间错过了文件 `{during}`。不需要手动复制，自愈进程（self-heal daemon）会完成修复。
+      该 brick 在停机期间错过了文件 `{during}`。不需要手动复制，自愈进程（self-heal daemon）会完成修复。
     do:
-      - 趁 brick 还没启动，列出待修复的条目。`/` 是缺少新文件的那个目录。
+      - 趁 brick 还没启动，列出待修复的条目。根目录 `/` 缺少新文件，所以也会列出。
       - 启动已停止的 brick。
-      - 等 {during} 修复后，确认各计数都是 0。
+      - 等 {during} 修复后，确认各 brick 的待修复条目数都是 0。
       - 查看 {victim} 的 brick。
     hints:
       - 在 `heal info` 的输出中，哪些 brick 列出了条目？
       - 修复会在几秒钟内自动开始。
     debrief: |
-      某个 brick 错过写入时，客户端会在写入**成功**的 brick 上留下记录：一处在文件的扩展属性 `trusted.afr.gv0-client-N` 中，一处在索引中。该 brick 恢复后，自愈进程读取索引，从完好的副本复制其中列出的文件，再清除记录。所以修复是增量的，并且在后台进行。
+      某个 brick 错过写入时，客户端会在写入**成功**的 brick 上留下记录：一处在文件的扩展属性 `trusted.afr.gv0-client-N` 中，一处在索引中。该 brick 恢复后，自愈进程读取索引，按索引从完好的副本复制文件，再清除记录。所以修复是增量的，并且在后台进行。
 
       至此你已验证了容错机制：故障期间卷照常工作，故障恢复后自动修复。
     says:
@@ -204,7 +204,7 @@ steps:
       - 尝试写入。
     hints:
       - 剩下的 brick 有完整的副本，但它怎么知道自己的副本是最新的？
-      - 卷需要达到**法定数量**（quorum），即三个中的两个。
+      - 卷需要达到**法定数量**（quorum），即三个 brick 中至少有两个在线。
     debrief: |
       一个副本达不到多数（即**法定数量**，quorum），所以卷停止服务，报 `Transport endpoint is not connected`。数据并没有丢失，只要再恢复一个 brick，卷就能继续工作。
 
@@ -235,7 +235,7 @@ steps:
   split-brain:
     title: 制造脑裂
     goal: |
-      让 server1 和 server2 **轮流**故障，每次只剩一台运行时都写一次 `{note}`。
+      让 server1 和 server2 **轮流**故障，并在每次故障期间各写一次 `{note}`。
 
       三副本的卷会拒绝这样的写入，所以这一步改用只有两个副本的 gv1。它已挂载到 /mnt/gv1，其中 `{note}` 的内容是 0。
     do:
@@ -256,7 +256,7 @@ steps:
       所以 `gluster volume create … replica 2` 会给出警告。如果只想保存两份数据又要避免脑裂，可以增加一个仲裁 brick（arbiter），它只保存元数据，不保存文件内容。
     says:
       split: '{note} 处于脑裂状态。'
-      split-saw: 它还没有发生脑裂。
+      split-saw: 该文件还没有发生脑裂。
       split-look: '`gluster volume heal gv1 info split-brain`'
       refused: 读取 {note} 失败，报「Input/output error」。
       refused-saw: 读取还没有报这个错误。
@@ -274,7 +274,7 @@ steps:
           second: 后写入的值
           error: 错误（Input/output error）
         against: 两个副本都认为对方已过时，客户端该如何选择？
-        because: 两个副本互相标记为待修复，卷不会擅自选择。
+        because: 两个副本互相标记为待修复，GlusterFS 无法判断哪个正确。
 
   resolve:
     title: 解决脑裂
@@ -298,7 +298,7 @@ steps:
       equal: 两个 brick 上都是后写入的 {m}。
       equal-saw: 两个副本不一致，或者文件是被重写而不是被修复的。
       equal-look: '`ssh server1 cat /data/brick1/gv1/{note}`, `ssh server2 cat /data/brick1/gv1/{note}`'
-      the-older: 已经无法选择最后修改的副本了：你保留了另一个，或者之后又修改过文件。重新写入 {m} 并不等于恢复。应当使用 `latest-mtime`。
+      the-older: 已经无法选择最后修改的副本了：你保留了较旧的副本，或者之后又修改过文件。重新写入 {m} 并不等于恢复。应当使用 `latest-mtime`。
       not-by-itself: 文件仍处于脑裂状态。自愈进程无法选择副本，必须由你来决定。
     predict:
       wins:

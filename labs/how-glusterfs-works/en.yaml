@@ -21,7 +21,7 @@ steps:
       Mount the volume gv0 on /mnt/gv0, write twelve files, and see which servers store them.
 
       A **brick** is a directory in which a server stores files for GlusterFS, and a **volume** is a
-      file system made of bricks. gv0 has the brick /data/brick1/gv0 on each of three servers. It
+      file system made of bricks. gv0 has the brick /data/brick1/gv0 on each of three servers. gv0
       was created without `replica`, so it is a **distributed** volume.
     do:
       - Mount the volume.
@@ -55,7 +55,8 @@ steps:
         Nothing is mounted on /mnt/gv0, so you wrote to an ordinary directory of server1. Mount the
         volume before you write.
       put-there: >-
-        A file was written directly into a brick, so its name exists twice. Remove that file.
+        A file was written directly into a brick, so two bricks have the same file name. Remove that
+        file.
       into-the-brick: >-
         All twelve files were written directly into one brick, so clients may not find them. Write
         to /mnt/gv0 instead.
@@ -74,7 +75,7 @@ steps:
     title: The elastic hash
     goal: |
       **Predict** where a file named `{name}` will be stored: compute the hash of its name, and find
-      the brick whose range contains it. Then write the file to /mnt/gv0 and check.
+      the brick whose range contains that hash. Then write the file to /mnt/gv0 and check.
 
       Each brick is assigned a range of hash values. `gv0-client-0` is Brick1 of the volume,
       `gv0-client-1` is Brick2, and so on.
@@ -85,7 +86,7 @@ steps:
       - Write the file.
       - List the bricks to check your prediction.
     hints:
-      - Bricks are numbered from 1, but clients from 0.
+      - Brick numbers start at 1, but the numbers in client names start at 0.
       - >-
         Many programs write `.{name}.x7Qf2a` first, and rename it when it is complete. What would
         happen if the two names belonged to different bricks?
@@ -102,18 +103,19 @@ steps:
       `getfattr -n trusted.glusterfs.pathinfo -e text /mnt/gv0/{name}`.
     says:
       hashed: '{name} is only on the brick whose range contains its hash.'
-      hashed-saw: It is not on that brick, or it is on another one too.
+      hashed-saw: The file is not on that brick, or is also on another brick.
       hashed-look: '`lab hash {name} /mnt/gv0`'
       through: '{name} was written through the volume, on /mnt/gv0.'
       through-saw: >-
-        It has not been written through the volume. Writing directly into a brick does not count.
+        The file has not been written through the volume. Writing directly into a brick does not
+        count.
       elsewhere: >-
         {name} is not on the brick that its hash selects. It was written directly to a directory, or
         it was renamed, which does not move data. Write to /mnt/gv0/{name} instead.
     predict:
       where:
         ask: Which server's brick will store `{name}`?
-        against: Its hash is not in that server's range. See `lab hash {name} /mnt/gv0`.
+        against: The name's hash is not in that server's range. See `lab hash {name} /mnt/gv0`.
         because: That brick's range contains the hash, as `lab hash {name} /mnt/gv0` shows.
       temporary:
         ask: Does `.{name}.x7Qf2a` belong to the same brick as `{name}`?
@@ -140,13 +142,13 @@ steps:
       - Look at the mode (`---------T`) and the size (0) of the file on server1.
     debrief: |
       A new name has a new hash, so clients ask a different brick. But **a rename never moves
-      data**. Instead, that brick gets a **link-to file**: an empty file with the mode `---------T`,
-      whose attribute `trusted.glusterfs.dht.linkto` names the brick that has the data. A client
+      data**. Instead, that brick gets a **link-to file**, an empty file with the mode `---------T`.
+      Its attribute `trusted.glusterfs.dht.linkto` names the brick that has the data. A client
       follows this pointer, at the cost of one more round trip.
 
-      The mount never shows link-to files. They are also created when a brick is full, and when the
-      ranges have changed but the files have not moved yet. A `rebalance` moves the data to the
-      bricks that the names hash to.
+      The mount never shows link-to files. Link-to files are also created when a brick is full, and
+      when the ranges have changed but the files have not moved yet. A `rebalance` moves each file
+      to the brick that its name hashes to.
     says:
       stays: The data is still on server2, under the new name.
       stays-look: '`ssh server2 ls -l /data/brick1/gv0`'
@@ -160,7 +162,7 @@ steps:
         pointer is needed. Use `mv` on the mount instead.
       in-the-brick: >-
         You renamed the file directly in the brick of server2. Clients look for `{note}.old` on
-        server1, which has no link-to file. Rename it on /mnt/gv0 instead.
+        server1, which has no link-to file. Rename the file on /mnt/gv0 instead.
     predict:
       data:
         ask: Where is the file's data after the rename?
@@ -184,23 +186,22 @@ steps:
       - Find the other name of the same inode.
     hints:
       - >-
-        The two subdirectories are the first two and the next two digits of the gfid:
-        `.glusterfs/a1/b2/`.
+        The two subdirectories are named after digits 1–2 and 3–4 of the gfid: `.glusterfs/a1/b2/`.
       - >-
         `ssh server2 find /data/brick1/gv0/.glusterfs -samefile /data/brick1/gv0/{note}.txt` prints
         the path.
     debrief: |
       **A brick stores plain files**, so `cp` can rescue your data even without GlusterFS. The
-      metadata is in extended attributes and in `.glusterfs`, which has a hard link to each file,
-      named after its gfid. (Directories get a symbolic link.) A brick can thus find a file by its
-      gfid in one step, and a rename does not affect clients that have the file open.
+      metadata is in extended attributes and in `.glusterfs`, where each file has a hard link named
+      after its gfid. (Directories get a symbolic link.) A brick can thus find a file by its gfid in
+      one step, and a rename does not affect clients that have the file open.
 
       This is also why a file that you delete **directly** from a brick still uses disk space and
       may come back: its second name remains.
     says:
       handle: /srv/handle contains the path of {note}.txt under .glusterfs.
       handle-saw: >-
-        It does not. Write the full path without the server, starting with
+        The path is missing or wrong. Omit the server name, and start with
         /data/brick1/gv0/.glusterfs/.
       handle-look: '`cat /srv/handle`'
       the-name: >-
@@ -216,7 +217,7 @@ steps:
       links:
         ask: How many names (hard links) does the file have on its brick?
         against: '`ls -l` on the brick shows the link count after the permissions.'
-        because: It has its ordinary name and its gfid under .glusterfs.
+        because: The file has its ordinary name, and a link under .glusterfs named after its gfid.
       lost:
         ask: >-
           If you run `rm` on {note}.txt in the brick of server2, is its data removed from that disk?
@@ -240,28 +241,28 @@ steps:
       - Once files have moved, show the progress.
     hints:
       - >-
-        A directory's layout is written when it is created. The root directory was created when
-        there were two bricks.
+        A directory gets its layout when it is created. The root directory was created when there
+        were two bricks.
       - >-
         `rebalance gv0 fix-layout start` only reassigns the ranges. `rebalance gv0 start` also moves
         the files.
     debrief: |
-      A new brick gets **no files** in existing directories, because their ranges already cover all
-      hash values. A rebalance first rewrites the layouts (`fix-layout`), and then moves each file
-      whose hash now belongs to another brick. Going from two bricks to three moves a third of the
-      files. With `hash mod N`, two thirds would move.
+      At first a new brick gets **no files** in existing directories, because all hash values there
+      are assigned to the old bricks. A rebalance first rewrites the layouts (`fix-layout`), and
+      then moves each file whose hash now belongs to another brick. Going from two bricks to three
+      moves a third of the files. With `hash mod N`, two thirds would move.
 
       The volume stayed in use throughout. A file that is being moved is read from its old brick
       until the new copy is complete.
     says:
       three: gv0 has three bricks.
-      three-saw: It does not have three bricks.
+      three-saw: gv0 does not have three bricks.
       three-look: '`gluster volume info gv0`'
       moved: The rebalance has moved files.
       moved-saw: No file has moved yet.
       moved-look: '`gluster volume rebalance gv0 status`'
       there: The third brick stores some of the files.
-      there-saw: It has none of the {fruit} files.
+      there-saw: That brick has none of the {fruit} files.
       there-look: '`gluster volume rebalance gv0 status`'
       whole: All 24 files can be read on the mount.
       whole-saw: A file is missing or empty.
@@ -270,8 +271,8 @@ steps:
         You deleted gv0, which interrupted its users. This step adds a brick **while the volume is
         running**.
       layout-only: >-
-        `fix-layout` reassigned the ranges, so **new** files can go to server3. The existing files
-        have not moved. Now move them.
+        `fix-layout` reassigned the ranges, so **new** files can go to server3. Now move the
+        existing files too.
       not-rebalanced: >-
         The brick was added, but no directory uses it: the ranges of server1 and server2 still cover
         all hash values.
@@ -290,8 +291,8 @@ steps:
           'yes': 'yes'
           'no': 'no'
         because: >-
-          The management daemon, glusterd, notifies every client of the change, and they switch over
-          while running.
+          The management daemon, glusterd, notifies every client of the change, and the clients
+          switch over while running.
 
   path:
     title: The path of a write
@@ -316,12 +317,12 @@ steps:
       The program calls write(2). The kernel's **VFS** passes the call to **FUSE**, which forwards
       it through /dev/fuse to the client process. There, **write-behind** batches small writes,
       **dht** picks the location, **afr** locks the file and turns one write into three, and three
-      **protocol/client** translators send them. On each brick, the lowest translator, **posix**,
-      calls pwrite(2) on a plain file.
+      **protocol/client** translators send the writes. On each brick, the lowest translator,
+      **posix**, calls pwrite(2) on a plain file.
 
       The **client** does the distributing and replicating. The server in the mount command only
-      supplies the volume's configuration (the volfile), so it is not a bottleneck and may even fail
-      afterwards.
+      supplies the volume's configuration (the volfile), so it is not a bottleneck, and the mount
+      survives if it fails later.
     says:
       replica: There is a volume with three replicas (1 x 3 = 3).
       replica-saw: There is no such volume.
@@ -348,7 +349,7 @@ steps:
           afr: replicate (afr)
           client: protocol/client
           posix: storage/posix
-        against: One of them chooses the location, one makes copies, one sends, and one stores.
+        against: One translator chooses the location, one makes copies, one sends, and one stores.
         because: >-
           It is replicate, also called AFR (automatic file replication). It runs in the client.
       by-server1:
@@ -366,8 +367,8 @@ steps:
       Kill the brick of {victim}, change `{name}`, and read what the other two bricks have recorded.
 
       gv1 has three replicas and is mounted on /mnt/gv1. The attribute `trusted.afr.gv1-client-N`
-      counts the changes that brick N (from 0) has missed. Its 24 hex digits are three counters of 8
-      digits each: **data**, **metadata** and **entry**.
+      counts the changes that brick N has missed (N starts at 0). Its 24 hex digits are three
+      counters of 8 digits each: **data**, **metadata** and **entry**.
     do:
       - Kill the brick, and leave it down.
       - Change the file.
@@ -378,28 +379,28 @@ steps:
         A write changes data, `chmod` changes metadata, and creating a file changes a directory's
         entries.
     debrief: |
-      GlusterFS uses neither clocks nor version numbers to find the newest copy. Before a write,
-      replicate marks the file as dirty on every brick. Afterwards, each brick that succeeded
-      increments a **pending counter** for each brick that failed. A copy with no counter against it
-      is up to date, so healing needs no comparison of contents.
+      GlusterFS uses neither clocks nor version numbers to find the newest copy. Before a write, the
+      replicate translator marks the file as dirty on every brick. Afterwards, each brick that
+      succeeded increments a **pending counter** for each brick that failed. A copy is up to date if
+      no brick has a pending count for it, so healing need not compare contents.
 
       If you run `lab start {victim}`, the self-heal daemon copies the missed data and clears the
-      counters. If two copies have counters against **each other**, the file is in split-brain. The
+      counters. If two copies mark **each other** as out of date, the file is in split-brain. The
       next lab covers both.
     says:
       another-brick: >-
-        The brick of another server is down. This step kills only the brick of {victim}, so start
-        the others again first.
+        The brick of another server is down. This step kills only the brick of {victim}, so restart
+        the other bricks first.
       noted: The two surviving bricks have pending counters for the brick of {victim}.
-      noted-saw: They have no such counters yet.
+      noted-saw: Neither brick has such a counter yet.
       noted-look: >-
         `ssh server1 getfattr --absolute-names -d -m trusted.afr -e hex /data/brick2/gv1/{name}`
       only-the-manager: >-
         You stopped **glusterd**, the management daemon. The brick process of {victim}, glusterfsd,
         is still running and received the write. Kill the brick instead.
       nothing-missed: >-
-        The brick is down, but the **content** of `{name}` has not changed since then, so it has
-        missed no data.
+        The brick is down, but the **content** of `{name}` has not changed since then, so the brick
+        has missed no data.
     predict:
       where:
         ask: The brick of {victim} misses a write. Which bricks record that?
@@ -409,7 +410,8 @@ steps:
           all: all three
         against: A brick can only record a write that it received.
         because: >-
-          Only the bricks that received the write know about it. They record it on their own copies.
+          Only the bricks that received the write know about it. Each records it on its own copy of
+          the file.
       counter:
         ask: Which of the three counters is not zero after `echo {m} > {name}`?
         against: The file already existed, and its name and permissions have not changed.

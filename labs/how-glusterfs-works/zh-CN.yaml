@@ -1,6 +1,6 @@
 title: GlusterFS 是怎样工作的
 asks: GlusterFS 和 AUFS 两种文件系统的工作原理、特点以及使用方式
-explain: 请用自己的话说明 GlusterFS 的工作原理：没有元数据服务器，它怎样找到文件？一次写入要经过哪些层？再说明它的使用方式：创建、启动、挂载卷以及扩容分别用什么命令？
+explain: 请用自己的话说明 GlusterFS 的工作原理：没有元数据服务器，客户端怎样找到文件？一次写入要经过哪些层？再说明它的使用方式：创建、启动、挂载卷以及扩容分别用什么命令？
 about: |
   GlusterFS 把多台服务器上的目录（称为 **brick**，存储块）组合成一个文件系统（称为**卷**），而且没有任何服务器保存文件位置的清单。本实验通过剖析一个运行中的卷来说明其原理：弹性哈希、链接文件、gfid、一次写入的路径，以及副本如何记录错过的写入。每一步都先预测结果，再到 brick 中验证。
 
@@ -37,7 +37,7 @@ steps:
       bound-the-brick: 你挂载到 /mnt/gv0 的是**一个 brick 的目录**，而不是卷。所有文件都只在 server1 上，其他服务器看不到。
       another-volume: /mnt/gv0 上挂载的是另一个卷，而这一步使用 gv0。
       not-mounted: /mnt/gv0 上没有挂载卷，文件写进了 server1 的普通目录。应当先挂载，再写入。
-      put-there: 有一个文件是直接写进 brick 的，导致同一个名字出现了两次。请删除它。
+      put-there: 有一个文件是直接写进 brick 的，导致出现了两个同名文件。请删除该文件。
       into-the-brick: 十二个文件都被直接写进了同一个 brick，客户端可能找不到它们。应当写到 /mnt/gv0。
       too-few: 请写满十二个文件。文件太少时，它们可能碰巧都落在同一个 brick 上。
     predict:
@@ -63,7 +63,7 @@ steps:
       - 写入文件。
       - 查看各 brick，验证你的预测。
     hints:
-      - Brick 从 1 开始编号，而 client 从 0 开始编号。
+      - Brick 的编号从 1 开始，而 client 名称中的编号从 0 开始。
       - 许多程序先写 `.{name}.x7Qf2a`，写完再改名。如果这两个名字属于不同的 brick，会有什么后果？
     debrief: |
       GlusterFS 对**文件名**计算 32 位的 Davies–Meyer 哈希，各 brick 的区间合起来覆盖全部哈希值。因此每个客户端算出的位置都相同，只需访问一个 brick。这就是**弹性哈希**。它不需要中心化的位置表，也就不存在位置表过大、丢失或成为瓶颈的问题。
@@ -73,15 +73,15 @@ steps:
       *在真实机器上*，root 可以用 `getfattr -n trusted.glusterfs.pathinfo -e text /mnt/gv0/{name}` 查询文件的位置。
     says:
       hashed: '{name} 只保存在其哈希值所属的 brick 上。'
-      hashed-saw: 它不在那个 brick 上，或者其他 brick 上也有。
+      hashed-saw: 文件不在该 brick 上，或者还出现在别的 brick 上。
       hashed-look: '`lab hash {name} /mnt/gv0`'
       through: '{name} 是通过挂载点 /mnt/gv0 写入的。'
-      through-saw: 还没有通过卷写入它。直接写入 brick 不算。
+      through-saw: 还没有通过卷写入该文件。直接写入 brick 不符合要求。
       elsewhere: '{name} 不在其哈希值所属的 brick 上：它是直接写入目录的，或者是改名得来的（改名不移动数据）。应当直接写 /mnt/gv0/{name}。'
     predict:
       where:
         ask: '`{name}` 会保存在哪台服务器的 brick 上？'
-        against: 它的哈希值不在这台服务器的区间内，请看 `lab hash {name} /mnt/gv0`。
+        against: 文件名的哈希值不在这台服务器的区间内，请看 `lab hash {name} /mnt/gv0`。
         because: 哈希值落在这个 brick 的区间内，`lab hash {name} /mnt/gv0` 可以显示出来。
       temporary:
         ask: '`.{name}.x7Qf2a` 与 `{name}` 属于同一个 brick 吗？'
@@ -100,12 +100,12 @@ steps:
       - 查看新名字属于哪个 brick。
       - 在挂载点中改名。
       - 比较 server1 和 server2 的 brick。
-      - 读取 server1 上那个新文件的扩展属性。
+      - 读取 server1 上新文件的扩展属性。
     hints:
       - 给 1 TB 的文件改名，应当和给空文件改名一样快。
-      - 请注意 server1 上那个文件的权限（`---------T`）和大小（0）。
+      - 请注意 server1 上新文件的权限（`---------T`）和大小（0）。
     debrief: |
-      改名后哈希值变了，客户端会去访问另一个 brick。但是**改名从不移动数据**，而是在那个 brick 上创建一个**链接文件**（link-to file）：它是权限为 `---------T` 的空文件，扩展属性 `trusted.glusterfs.dht.linkto` 指出数据所在的 brick。客户端顺着它找到数据，代价只是多一次网络往返。
+      改名后哈希值变了，客户端会去访问另一个 brick。但是**改名从不移动数据**，GlusterFS 只在该 brick 上创建一个**链接文件**（link-to file）：它是权限为 `---------T` 的空文件，扩展属性 `trusted.glusterfs.dht.linkto` 指出数据所在的 brick。客户端据此找到数据，代价只是多一次网络往返。
 
       挂载点中看不到链接文件。brick 已满，或者区间已调整而文件尚未迁移时，也会产生链接文件。`rebalance`（再平衡）会把数据迁移到哈希值所属的 brick。
     says:
@@ -154,7 +154,7 @@ steps:
       links:
         ask: 这个文件在 brick 上有几个名字（硬链接）？
         against: 在 brick 中执行 `ls -l`，权限后面的数字就是链接数。
-        because: 一个是它本来的名字，另一个是 .glusterfs 下的 gfid。
+        because: 一个是原文件名，另一个是 .glusterfs 下以 gfid 命名的硬链接。
       lost:
         ask: 如果在 server2 的 brick 中用 `rm` 删除 {note}.txt，它的数据会从磁盘上消失吗？
         options:
@@ -177,9 +177,9 @@ steps:
       - 目录的布局在创建时确定，而根目录创建时只有两个 brick。
       - '`rebalance gv0 fix-layout start` 只重新分配区间，`rebalance gv0 start` 还会迁移文件。'
     debrief: |
-      已有目录的区间已经覆盖了全部哈希值，所以新 brick 起初**分不到文件**。再平衡先重写布局（`fix-layout`），再迁移哈希值已属于其他 brick 的文件。从两个 brick 扩到三个，只需迁移三分之一的文件；如果采用 `hash mod N`，则要迁移三分之二。
+      在已有的目录中，全部哈希值都已分配给原有的 brick，所以新 brick 起初**分不到文件**。再平衡先重写布局（`fix-layout`），再把归属发生变化的文件迁走。从两个 brick 扩到三个，只需迁移三分之一的文件；如果采用 `hash mod N`，则要迁移三分之二。
 
-      整个过程中卷一直可用。正在迁移的文件在新副本完成之前，仍从原来的 brick 读取。
+      整个过程中卷一直可用。文件迁移完成之前，客户端仍从原来的 brick 读取它。
     says:
       three: gv0 有三个 brick。
       three-saw: brick 的数量不是三个。
@@ -188,7 +188,7 @@ steps:
       moved-saw: 还没有文件被迁移。
       moved-look: '`gluster volume rebalance gv0 status`'
       there: 第三个 brick 分到了一部分文件。
-      there-saw: 它上面还没有任何 {fruit} 文件。
+      there-saw: 该 brick 上还没有任何 {fruit} 文件。
       there-look: '`gluster volume rebalance gv0 status`'
       whole: 挂载点中的 24 个文件都可以读取。
       whole-saw: 有文件丢失或为空。
@@ -229,7 +229,7 @@ steps:
     debrief: |
       程序调用 write(2)，内核的 **VFS** 把调用交给 **FUSE**，FUSE 再通过 /dev/fuse 转给客户端进程。在客户端中，**write-behind** 合并小的写入，**dht** 选择位置，**afr** 加锁并把一次写入变成三次，再由三个 **protocol/client** 分别发出。在每个 brick 上，最底层的 **posix** 对普通文件调用 pwrite(2)。
 
-      分布和复制都由**客户端**完成。挂载命令中的服务器只负责提供卷的配置（volfile），所以它不会成为瓶颈，挂载之后即使故障也没有影响。
+      分布和复制都由**客户端**完成。挂载命令中的服务器只负责提供卷的配置（volfile），所以它不会成为瓶颈，挂载之后即使它发生故障，挂载点也仍然可用。
     says:
       replica: 存在一个三副本的卷（1 x 3 = 3）。
       replica-saw: 还没有这样的卷。
@@ -239,7 +239,7 @@ steps:
       way-look: 先执行 `lab speed 0.1`，再写入。
       too-fast: 你是在正常速度下写入的，来不及观察。请先放慢速度，再写一次，最后才执行 `lab speed 1`。
       not-three: 你的卷没有给每个文件保存三份。创建时应使用 `replica 3` 和三个 brick。
-      marked: 这些目录曾是某个已删除的卷的 brick。要再次使用，需要加上 `force`。
+      marked: 这些目录曾用作另一个卷的 brick，该卷已删除。要再次使用，需要加上 `force`。
       past-the-volume: 文件只在 server1 的 brick 上。它绕过了卷，没有经过任何 translator，也就没有副本。应当用 `mount -t glusterfs` 挂载**卷**，再写入。
     predict:
       three:
@@ -249,7 +249,7 @@ steps:
           afr: replicate（afr）
           client: protocol/client
           posix: storage/posix
-        against: 它们分别负责选择位置、生成副本、发送请求和存储数据。
+        against: 这四个 translator 分别负责选择位置、生成副本、发送请求和存储数据。
         because: 是 replicate，又称 AFR（automatic file replication，自动文件复制），它运行在客户端中。
       by-server1:
         ask: 挂载命令中写的是 server1。发往 server3 的数据要经过 server1 的服务进程吗？
@@ -272,7 +272,7 @@ steps:
       - 已停止的 brick 无法记录任何内容。哪些 brick 收到了这次写入？
       - 写入改变数据，`chmod` 改变元数据，新建文件改变目录项。
     debrief: |
-      GlusterFS 既不靠时钟也不靠版本号来判断哪个副本较新。写入之前，replicate 在所有 brick 上把文件标记为 dirty；写入之后，成功的 brick 为每个失败的 brick 增加**待修复计数**（pending counter）。没有被任何副本标记为待修复的副本就是最新的，所以修复时不必比较文件内容。
+      GlusterFS 既不靠时钟也不靠版本号来判断哪个副本较新。写入之前，replicate 在所有 brick 上把文件标记为 dirty；写入之后，写入成功的 brick 为每个写入失败的 brick 增加**待修复计数**（pending counter）。一个副本只要没有被标记为待修复，就是最新的，所以修复时不必比较文件内容。
 
       执行 `lab start {victim}` 后，自愈进程会补上错过的数据并清零计数器。如果两个副本**互相**把对方标记为待修复，文件就处于脑裂（split-brain）状态。下一个实验将演示这两种情况。
     says:
@@ -281,7 +281,7 @@ steps:
       noted-saw: 还没有这样的记录。
       noted-look: '`ssh server1 getfattr --absolute-names -d -m trusted.afr -e hex /data/brick2/gv1/{name}`'
       only-the-manager: 你停止的是管理进程 **glusterd**。{victim} 的 brick 进程 glusterfsd 仍在运行，也收到了这次写入。应当杀掉 brick 进程。
-      nothing-missed: brick 已停止，但此后 `{name}` 的**内容**没有变化，它并没有错过任何数据。
+      nothing-missed: brick 已停止，但此后 `{name}` 的**内容**没有变化，所以该 brick 没有错过任何数据。
     predict:
       where:
         ask: '{victim} 的 brick 错过了一次写入。这件事记录在哪些 brick 上？'

@@ -6,20 +6,20 @@ about: |
   that a union stacks are called **branches** or layers.
 
   This lab uses the commands from the homework, plus a few to start and inspect containers. You will
-  also try two approaches that do not work, a read-only image alone and a writable image, and see
-  why they fail.
+  also see why two simpler approaches fail: using only a read-only image, and making the image
+  writable.
 
 steps:
   image:
     title: 'The image: the container aufstest1'
     goal: |
-      Create the container aufstest1, whose root file system will be our **image**. Record its
-      checksum with **exactly the command shown**.
+      Create the container aufstest1, whose root file system will be our **image**. Record the
+      image's checksum with **exactly the command shown**.
 
       Later steps compute the checksum in the same way, to prove that the image has not changed.
     do:
       - Create the container.
-      - See what it consists of.
+      - List the container's directory.
       - Record the checksum of its root file system.
     hints:
       - '`lxc-ls -f` lists all containers.'
@@ -27,9 +27,9 @@ steps:
         tar writes the names, owners, modes and contents in a fixed order, without times. sha256sum
         computes a checksum of that stream.
     debrief: |
-      An LXC container consists of a directory, `rootfs`, and a file, `config`. When it starts,
-      `rootfs` becomes its `/`. Because `rootfs` is an ordinary directory, it can also be the mount
-      point of a union.
+      An LXC container consists of a directory, `rootfs`, and a file, `config`. When the container
+      starts, `rootfs` becomes its `/`. Because `rootfs` is an ordinary directory, it can also be
+      the mount point of a union.
 
       *On a real machine*, these commands come from the package `lxc`, and `-t debian` first
       downloads a complete Debian system.
@@ -44,7 +44,7 @@ steps:
       other-name: Your container has a different name. Every step of this lab uses aufstest1.
       renamed: >-
         aufstest1/config still has the container's old name, and `lxc-create` does not overwrite an
-        existing container. Correct the two lines.
+        existing container. Correct the two lines that contain the old name.
       no-hash: >-
         /srv/base.sha256 is missing, or was computed with a different command. Later steps need the
         checksum from this exact command.
@@ -61,12 +61,12 @@ steps:
   read-only:
     title: 'First attempt: a read-only image alone'
     goal: |
-      A union mount stacks directories, called **branches**. Mount a union on `aufstest2/rootfs`
-      whose only branch is the image, **read-only**. Then start the container aufstest2, and try to
-      write in it.
+      A union mount stacks directories, called **branches**. On `aufstest2/rootfs`, mount a union
+      that has the image as its only branch, **read-only**. Then start the container aufstest2, and
+      try to write in it.
 
-      Its configuration is that of aufstest1 with two lines changed. You can also use an editor for
-      that.
+      aufstest2 uses a copy of aufstest1's configuration with two lines changed. You may change them
+      in an editor.
     do:
       - Create the directories for aufstest2.
       - Mount the image there, read-only.
@@ -105,15 +105,15 @@ steps:
         `=ro` after the branch.
       config-not-edited: >-
         aufstest2/config still names the root directory of aufstest1. The container therefore
-        bypasses the union and writes **directly to the image**. Stop it, correct the configuration,
-        and start it again.
+        bypasses the union and writes **directly to the image**. Stop the container, correct the
+        configuration, and start it again.
       other-name: The root directory in aufstest2/config is right, but the host name is not.
       in-the-image: >-
-        A file was added to the image itself, so every container would have it. Remove it, because
-        the image must stay unchanged.
+        A file was added to the image itself, so every container would have it. Remove the file,
+        because the image must not change.
       old-root: >-
         aufstest2 still uses the root directory that it started with, and does not see later mounts
-        or configuration changes. Restart it, then write again.
+        or configuration changes. Restart the container, then write again.
     predict:
       says:
         ask: What happens when you run `touch /home/{note}` in the container?
@@ -150,7 +150,7 @@ steps:
     says:
       old-root: >-
         aufstest2 still uses the root directory that it started with, and does not see later mounts
-        or configuration changes. Restart it, then write again.
+        or configuration changes. Restart the container, then write again.
       placed: /home/{note} was written in the container aufstest2.
       placed-saw: /home/{note} has not been written in aufstest2 yet.
       placed-look: '`lxc-attach -n aufstest2 -- sh -c ''echo {n} > /home/{note}''`'
@@ -170,7 +170,7 @@ steps:
           'yes': 'yes'
           'no': 'no'
         because: >-
-          It uses the same image. `ro` stops its own writes, but not those of other containers.
+          aufstest3 uses the same image. Its `ro` mount does not stop other containers from writing.
 
   writable-layer:
     title: 'The solution: a writable layer on top'
@@ -197,12 +197,12 @@ steps:
       what an image service needs.
 
       Container images work this way in general: the image layers are read-only and shared, and each
-      container has one writable layer that is deleted with it. Docker started with AUFS and now
-      uses overlayfs, which calls the layers lowerdir and upperdir.
+      container has one writable layer, which is deleted along with the container. Docker started
+      with AUFS and now uses overlayfs, which calls the layers lowerdir and upperdir.
     says:
       old-root: >-
         aufstest2 still uses the root directory that it started with, and does not see later mounts
-        or configuration changes. Restart it, then write again.
+        or configuration changes. Restart the container, then write again.
       placed: /home/{note} was written in the container aufstest2.
       placed-saw: /home/{note} has not been written in aufstest2 yet.
       placed-look: '`lxc-attach -n aufstest2 -- sh -c ''echo {n} > /home/{note}''`'
@@ -212,8 +212,8 @@ steps:
         restart the step.
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       in-the-image: >-
-        A file was added to the image itself, so every container would have it. Remove it, because
-        the image must stay unchanged.
+        A file was added to the image itself, so every container would have it. Remove the file,
+        because the image must not change.
       still-read-only: >-
         The union still has only the read-only image. Stop the container and unmount, then mount
         again with the writable layer leftmost.
@@ -244,7 +244,7 @@ steps:
         because: AUFS never writes to a read-only branch.
 
   change:
-    title: Changing a file of the image
+    title: Changing one of the image's files
     goal: |
       Append a line to `/etc/{gone}` in the container, and compare the writable layer with the
       image.
@@ -254,10 +254,10 @@ steps:
       - Append a line in the container.
       - Compare the file in the image with the one in the writable layer.
     hints:
-      - Changing a file of a read-only branch causes a copy-up.
+      - Changing a file in a read-only branch causes a copy-up.
       - A layer stores either the whole file or nothing.
     debrief: >-
-      Before a file of the image is changed, AUFS copies **the whole file** to the writable layer
+      Before a file from the image is changed, AUFS copies **the whole file** to the writable layer
       (copy-up), and changes the copy. The original stays in the image, and other containers still
       see it.
     says:
@@ -266,7 +266,7 @@ steps:
         The file has not been changed in the container, or some of its original content is missing.
       copied-look: '`ls /var/lib/lxc/aufstest2/writable/etc`'
       appended: /etc/{gone} is longer in the writable layer than in the image.
-      appended-saw: Nothing has been appended to it yet.
+      appended-saw: Nothing has been appended to the file yet.
       appended-look: >-
         `wc -l /var/lib/lxc/aufstest2/writable/etc/{gone} /var/lib/lxc/aufstest1/rootfs/etc/{gone}`
       hash: The image has not changed (compared with /srv/base.sha256).
@@ -290,7 +290,7 @@ steps:
           Branches store ordinary files, so the whole file must be copied before it is changed.
 
   delete:
-    title: Deleting a file of the image
+    title: Deleting one of the image's files
     goal: >-
       Delete `/etc/{gone}` in the container, and see what happens in the writable layer and in the
       image.
@@ -302,9 +302,9 @@ steps:
       - The image must not change, so where can the deletion be recorded?
       - A whiteout is a marker file that hides a name in the lower layers.
     debrief: >-
-      Deleting a file of the image creates a marker, the **whiteout** `.wh.{gone}`, in the writable
-      layer. The file stays in the image, so no space is freed. For the same reason, a later
-      `RUN rm` in a Dockerfile does not make an image smaller.
+      Deleting one of the image's files creates a marker, the **whiteout** `.wh.{gone}`, in the
+      writable layer. The file stays in the image, so no space is freed. For the same reason, a
+      later `RUN rm` in a Dockerfile does not make an image smaller.
     says:
       marked: writable/etc contains the empty file `.wh.{gone}`.
       marked-look: '`ls -A /var/lib/lxc/aufstest2/writable/etc`'
@@ -314,11 +314,11 @@ steps:
         restart the step.
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       marked-by-hand: >-
-        The whiteout exists, but it was not created by a deletion in the container. Remove it, then
-        delete {gone} in the container.
+        The whiteout exists, but it was not created by a deletion in the container. Remove the
+        whiteout, then delete {gone} in the container.
       deleted-from-the-image: >-
-        You deleted the file from the image itself, which affects every container. Delete it inside
-        the container instead.
+        You deleted the file from the image itself, which affects every container. Delete the file
+        inside the container instead.
     predict:
       mark:
         ask: What will writable/etc contain after the deletion?
@@ -339,15 +339,15 @@ steps:
     title: One image, two containers
     goal: |
       Create a second container, aufstest3, with **the same** image and **its own** writable layer.
-      Then write `/home/{other}` in it.
+      Then write `/home/{other}` in aufstest3.
 
       aufstest2 is running, and its /home contains `{note}`.
     do:
-      - Create its directories.
-      - Mount its own layer on top of the image.
-      - Give it its own configuration.
+      - Create the directories for aufstest3.
+      - Mount the new writable layer on top of the image.
+      - Create the configuration for aufstest3.
       - Start it.
-      - Write in it.
+      - Write in the container.
       - Compare the two containers.
     hints:
       - The image is shared, but each writable layer belongs to one container.
@@ -362,10 +362,10 @@ steps:
         restart the step.
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       in-the-image: >-
-        A file was added to the image itself, so every container would have it. Remove it, because
-        the image must stay unchanged.
+        A file was added to the image itself, so every container would have it. Remove the file,
+        because the image must not change.
       layered: The root of aufstest3 is a union of its own writable layer and the read-only image.
-      layered-saw: It is not such a union, or the writable layer is not on top.
+      layered-saw: The root is not such a union, or the writable layer is not on top.
       layered-look: '`lab union /var/lib/lxc/aufstest3/rootfs`'
       copied-layer: >-
         The layer of aufstest3 contains a copy of {note} from aufstest2. A new container starts with
@@ -375,16 +375,17 @@ steps:
         concurrent writes could corrupt both. Unmount, then mount again with
         `aufstest3/writable/=rw`.
       config-not-edited: >-
-        aufstest3/config still names the root directory of aufstest2, so its writes go there. Stop
-        it, correct the configuration, and start it again.
+        aufstest3/config still names the root directory of aufstest2, so aufstest3 writes there.
+        Stop the container, correct the configuration, and start it again.
       other-name: >-
         The root directory in aufstest3/config is right, but the host name is still aufstest2.
       put-there: You wrote {other} from the host. Remove it, then write it inside the container.
       in-the-other: >-
-        `/home/{other}` is in aufstest2, but only aufstest3 should have it. Remove it there.
+        `/home/{other}` is in aufstest2, but only aufstest3 should have it. Remove the file from
+        aufstest2.
       old-root: >-
         aufstest3 still uses the root directory that it started with, and does not see later mounts
-        or configuration changes. Restart it, then write again.
+        or configuration changes. Restart the container, then write again.
     predict:
       sees:
         ask: Can aufstest3 see the file /home/{note} of aufstest2?
@@ -392,26 +393,25 @@ steps:
           'yes': 'yes'
           'no': 'no'
         because: >-
-          {note} is in the writable layer of aufstest2, which is not a branch of the union of
-          aufstest3.
+          {note} is in the writable layer of aufstest2, and aufstest3 does not use that layer.
 
   space:
     title: How much space it saves
     goal: |
-      Copy the image, aufstest1, to a new container `fullcopy`, and compare its size with the
-      writable layer of aufstest2.
+      Copy the image, aufstest1, to a new container `fullcopy`, and compare the sizes of the copy
+      and of aufstest2's writable layer.
 
       Without a union, every container would need such a full copy. Two containers are currently
       running on the shared image.
     do:
       - Make a full copy.
-      - Compare its size in KiB with that of the writable layer of aufstest2.
+      - Compare the sizes (in KiB) of the copy and of aufstest2's writable layer.
     hints:
       - A writable layer contains only changed files, new files and whiteouts.
       - Do not run `du` on the mount point aufstest2/rootfs, because that counts the image too.
     debrief: |
-      Without a union, ten containers need ten full copies. With one, they need **one image and ten
-      small layers**. Creating a container is also faster, because nothing is copied, and shared
+      Without a union, ten containers need ten full copies. With a union, they need **one image and
+      ten small layers**. Creating a container is also faster, because nothing is copied, and shared
       files need to be cached in memory only once.
 
       A real Debian image has hundreds of megabytes, so the saving is even larger.
@@ -419,15 +419,15 @@ steps:
       of-a-container: >-
         You copied a container, including its own files. Remove the copy, then copy the image,
         aufstest1.
-      image: fullcopy is a copy of the image, aufstest1.
+      image: The container fullcopy was copied from the image, aufstest1.
       in-the-way: >-
         A directory named fullcopy already exists, but it is not a container. Remove it, because
         `lxc-copy` creates the directory itself.
-      full: fullcopy is a full copy, as large as the image.
+      full: The container fullcopy is as large as the image.
       full-saw: There is no full copy yet.
       full-look: '`du -sk /var/lib/lxc/fullcopy/rootfs`'
       small: The writable layer of aufstest2 is smaller than a full copy.
-      small-saw: It is not smaller, or there is no copy to compare with.
+      small-saw: The layer is not smaller, or there is no copy to compare with.
       small-look: '`du -sk /var/lib/lxc/aufstest2/writable /var/lib/lxc/fullcopy/rootfs`'
       hash: The image has not changed (compared with /srv/base.sha256).
       hash-saw: >-
@@ -441,7 +441,7 @@ steps:
           all: about the same size
           tenth: about a tenth
           hundredth: a few percent or less
-        against: It contains none of the image's files, only what this container wrote.
+        against: The layer contains none of the image's files, only what this container wrote.
         because: >-
-          It contains only the few small files that the container wrote. Running `du` on all of
-          aufstest2 would also count the image, through its rootfs.
+          The layer contains only the few small files that the container wrote. Running `du` on all
+          of aufstest2 would also count the image, through its rootfs.

@@ -14,7 +14,7 @@ steps:
       后面的步骤会用同样的方法计算校验和，以证明镜像没有被改动。
     do:
       - 创建容器。
-      - 查看它由哪些部分组成。
+      - 查看容器由哪些部分组成。
       - 记录其根文件系统的校验和。
     hints:
       - '`lxc-ls -f` 列出所有容器。'
@@ -31,7 +31,7 @@ steps:
       hash-saw: 校验和还没有记录，或者不一致。
       hash-look: '`tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum; cat /srv/base.sha256`'
       other-name: 你创建的容器名字不对，本实验各步骤都使用 aufstest1。
-      renamed: aufstest1/config 中仍是容器原来的名字，而 `lxc-create` 不会覆盖已有的容器。请修正其中的两行。
+      renamed: aufstest1/config 中仍是容器原来的名字，而 `lxc-create` 不会覆盖已有的容器。请修正含有旧名字的两行。
       no-hash: /srv/base.sha256 不存在，或者是用别的命令算出的。后面的步骤需要用这条命令算出的校验和。
     predict:
       rootfs:
@@ -46,12 +46,12 @@ steps:
   read-only:
     title: 尝试一：只挂载只读镜像
     goal: |
-      联合挂载把若干目录（称为**分支**）叠加在一起。请以镜像作为唯一的分支，**只读**地挂载到 `aufstest2/rootfs`，然后启动容器 aufstest2，尝试在其中写入。
+      联合挂载把若干目录（称为**分支**）叠加在一起。请把镜像作为唯一的分支，以**只读**方式挂载到 `aufstest2/rootfs`，然后启动容器 aufstest2，尝试在其中写入。
 
-      它的配置与 aufstest1 只有两行不同，也可以用编辑器修改。
+      aufstest2 的配置与 aufstest1 只有两行不同，这两行也可以用编辑器修改。
     do:
       - 为 aufstest2 创建目录。
-      - 把镜像只读地挂载上去。
+      - 以只读方式挂载镜像。
       - 复制配置，并修改根目录和名字。
       - 启动容器。
       - 尝试在容器中创建文件。
@@ -93,7 +93,7 @@ steps:
   base-writable:
     title: 尝试二：让镜像可写
     goal: |
-      以 `=rw` 把镜像挂载到 `aufstest2/rootfs`，在容器中写入 `/home/{note}`，观察还有什么受到了影响。
+      以 `=rw` 把镜像挂载到 `aufstest2/rootfs`，在容器中写入 `/home/{note}`，观察这次写入还影响了什么。
 
       另一个容器 aufstest3 正以 `=ro` 使用同一个镜像，它自己不写入任何内容。
     do:
@@ -127,7 +127,7 @@ steps:
         options:
           'yes': 能
           'no': 不能
-        because: 它使用同一个镜像。`ro` 只能阻止它自己写入，阻止不了其他容器。
+        because: aufstest3 使用同一个镜像。`ro` 只禁止 aufstest3 写入，不限制其他容器。
 
   writable-layer:
     title: 正确做法：叠加一个可写层
@@ -228,7 +228,7 @@ steps:
       hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
       hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
-      marked-by-hand: whiteout 已存在，但不是在容器中删除文件产生的。请先删掉它，再在容器中删除 {gone}。
+      marked-by-hand: whiteout 已存在，但不是在容器中删除文件产生的。请先删掉 whiteout，再在容器中删除 {gone}。
       deleted-from-the-image: 你从镜像本身删除了文件，这会影响所有容器。应当在容器中删除。
     predict:
       mark:
@@ -237,7 +237,7 @@ steps:
           nothing: 什么也没有
           whiteout: .wh.{gone}
           empty: 空文件 {gone}
-        against: 总要有什么来记录镜像中的文件已被遮盖。
+        against: 必须有一个标记来记录镜像中的文件已被遮盖。
         because: 这个标记就是 whiteout，它遮盖了镜像中的文件。
       other:
         ask: 镜像中还有 /etc/{gone} 吗？
@@ -253,15 +253,15 @@ steps:
 
       aufstest2 正在运行，它的 /home 中有 `{note}`。
     do:
-      - 创建它的目录。
-      - 在镜像之上挂载它自己的可写层。
-      - 为它生成配置。
+      - 为 aufstest3 创建目录。
+      - 把新的可写层叠加到镜像之上。
+      - 为 aufstest3 生成配置。
       - 启动容器。
       - 在容器中写入。
       - 比较两个容器。
     hints:
       - 镜像是共用的，而每个可写层只属于一个容器。
-      - 配置中的名字也必须不同，`sed` 命令就是用来替换它们的。
+      - 配置中的名字也必须不同，`sed` 命令负责替换这些名字。
     debrief: 两个容器共用一个镜像，镜像保持不变。它们各自保存自己的改动，互不可见。容器再多也是如此。
     says:
       hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
@@ -269,14 +269,14 @@ steps:
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       in-the-image: 有文件被写进了镜像本身，所有容器都会看到它。镜像应保持不变，请删除这个文件。
       layered: aufstest3 的根目录由它自己的可写层和只读镜像联合而成。
-      layered-saw: 不是这样的联合挂载，或者可写层不在最上层。
+      layered-saw: 根目录不是这样的联合挂载，或者可写层不在最上层。
       layered-look: '`lab union /var/lib/lxc/aufstest3/rootfs`'
       copied-layer: aufstest3 的可写层中有从 aufstest2 复制来的 {note}。新容器的可写层应当是空的，请删除该文件。
       shared-writable: 两个容器使用了同一个可写层，改动会互相影响，同时写入还可能损坏数据。请先卸载，再用 `aufstest3/writable/=rw` 重新挂载。
       config-not-edited: aufstest3/config 中的根目录仍是 aufstest2 的，写入都会进入 aufstest2。请先停止容器，改正配置后再启动。
       other-name: aufstest3/config 中的根目录正确，但主机名仍是 aufstest2。
       put-there: '{other} 是从宿主机写入的。请先删除它，再在容器中写入。'
-      in-the-other: '`/home/{other}` 写到了 aufstest2 中，而它只应出现在 aufstest3 中。请删除它。'
+      in-the-other: '`/home/{other}` 写到了 aufstest2 中，但只应出现在 aufstest3 中。请从 aufstest2 中删除该文件。'
       old-root: aufstest3 仍在使用启动时的根目录，看不到之后的挂载和配置改动。请重启容器，再写一次。
     predict:
       sees:
@@ -289,12 +289,12 @@ steps:
   space:
     title: 节省了多少空间
     goal: |
-      把镜像 aufstest1 复制为新容器 `fullcopy`，比较它与 aufstest2 可写层的大小。
+      把镜像 aufstest1 复制为新容器 `fullcopy`，比较副本与 aufstest2 可写层的大小。
 
       如果不用联合挂载，每个容器都需要这样一份完整的副本。目前有两个容器正在共用这个镜像。
     do:
       - 完整复制一份。
-      - 比较它与 aufstest2 可写层的大小（单位为 KiB）。
+      - 比较副本与 aufstest2 可写层的大小（单位为 KiB）。
     hints:
       - 可写层中只有修改过的文件、新文件和 whiteout。
       - 不要对挂载点 aufstest2/rootfs 执行 `du`，那样会把镜像也算进去。
@@ -303,14 +303,14 @@ steps:
 
       真正的 Debian 镜像有几百 MB，节省的空间会更可观。
     says:
-      of-a-container: 你复制的是一个容器，连同它自己的文件。请先删除副本，再复制镜像 aufstest1。
-      image: fullcopy 是镜像 aufstest1 的副本。
-      in-the-way: 目录 fullcopy 已存在，但它不是容器。`lxc-copy` 会自己创建目录，请先删除它。
-      full: fullcopy 是完整的副本，大小与镜像相同。
+      of-a-container: 你复制的是容器，副本中含有该容器自己的文件。请先删除副本，再复制镜像 aufstest1。
+      image: 容器 fullcopy 是镜像 aufstest1 的副本。
+      in-the-way: 目录 fullcopy 已存在，但它不是容器。请先删除该目录，`lxc-copy` 会自己创建。
+      full: 容器 fullcopy 是完整的副本，大小与镜像相同。
       full-saw: 还没有完整的副本。
       full-look: '`du -sk /var/lib/lxc/fullcopy/rootfs`'
       small: aufstest2 的可写层比完整副本小。
-      small-saw: 它并不更小，或者还没有可供比较的副本。
+      small-saw: 可写层不比副本小，或者还没有可供比较的副本。
       small-look: '`du -sk /var/lib/lxc/aufstest2/writable /var/lib/lxc/fullcopy/rootfs`'
       hash: 镜像没有被改动（与 /srv/base.sha256 比较）。
       hash-saw: 镜像中的以下路径发生了变化：{output}。请撤销这些改动，或按 `Esc u` 重新开始这一步。
@@ -322,5 +322,5 @@ steps:
           all: 差不多大
           tenth: 约十分之一
           hundredth: 百分之几或更小
-        against: 其中没有镜像的文件，只有这个容器写入的内容。
-        because: 其中只有容器写入的几个小文件。如果对整个 aufstest2 执行 `du`，会通过 rootfs 把镜像也算进去。
+        against: 可写层中没有镜像的文件，只有这个容器写入的内容。
+        because: 可写层中只有容器写入的几个小文件。如果对整个 aufstest2 执行 `du`，会通过 rootfs 把镜像也算进去。

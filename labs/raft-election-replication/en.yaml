@@ -20,8 +20,8 @@ steps:
       sends your request.
 
       Each node keeps a **log**: a numbered list of all writes. One node, the **leader**, decides
-      their order, and the **followers** copy it. Raft numbers its elections, and the current number
-      is called the **term**.
+      the order of the writes, and the **followers** copy its log. Raft numbers its elections, and
+      the current number is called the **term**.
     do:
       - Write a value.
     hints:
@@ -46,7 +46,7 @@ steps:
       leader:
         ask: Which node is the leader now?
         against: The other nodes follow a different node.
-        because: All the other nodes name it as their leader.
+        because: All the other nodes report this node as their leader.
 
   candidacy:
     title: follower → candidate → leader
@@ -79,10 +79,10 @@ steps:
     predict:
       votes:
         ask: In a cluster of five nodes, how many votes does a candidate need, including its own?
-        against: It needs the smallest number that is a majority of five.
+        against: A candidate needs just over half of the five votes.
         because: >-
-          It needs its own vote and two more. Any two majorities share a node, and a node votes only
-          once per term, so a term never has two leaders.
+          A candidate needs its own vote and two more. Any two majorities share a node, and a node
+          votes only once per term, so a term never has two leaders.
 
   heartbeat:
     title: Heartbeats and vote requests
@@ -133,7 +133,7 @@ steps:
           leader: the leader
           follower: the followers
           candidate: a candidate
-        against: Look at the role of the node that sends it.
+        against: Look at the role of the node that sends RequestVote.
         because: A node first becomes a candidate, and then asks for votes.
 
   kill-leader:
@@ -142,7 +142,7 @@ steps:
       Kill the leader, {leader}, and watch the other four nodes. Whose timer expires first, and what
       is the new leader's term?
     do:
-      - Kill its process, as `kill -9` would.
+      - Kill the leader's process, as `kill -9` would.
     hints:
       - Four nodes can still elect a leader, because three votes are enough. It takes a few seconds.
       - >-
@@ -153,7 +153,7 @@ steps:
       long.
 
       Every election starts a new term, so the new leader's term is always higher. When the old
-      leader returns, the higher term shows it that it has been replaced.
+      leader returns, it sees the higher term and knows that it has been replaced.
     says:
       too-few: Too few nodes are left. An election needs three of the five.
       only-paused: You paused {leader}, but its process still exists. This step asks you to kill it.
@@ -181,8 +181,8 @@ steps:
     goal: |
       Kill three of the five nodes, including the leader, and watch the terms of the other two.
 
-      **Wait** until one of them has started two elections, then check the step. The check sends a
-      write to see what a client gets, which takes a few seconds.
+      **Wait** until one of those two has started two elections, then check the step. The check
+      sends a write to see what a client gets, which takes a few seconds.
     do:
       - Kill three processes, then wait.
     hints:
@@ -204,7 +204,7 @@ steps:
       again-and-again-saw: No candidate has tried twice yet.
       again-and-again-look: Keep waiting. Each round takes a few seconds.
       still-a-majority: >-
-        The remaining nodes are still a majority, and {saw:who} is their leader. Kill it too.
+        The remaining nodes are still a majority, and {saw:who} is their leader. Kill that node too.
       one-sleeps: '{saw:who} is paused, so only one node is running. This step needs two.'
       one-left: Only one node is left. This step needs two.
       leader-lives: >-
@@ -246,7 +246,7 @@ steps:
         A candidate got three votes and won, so the vote was not split. Make the timers of three
         nodes expire before you let time run.
       still-frozen: >-
-        Time is still frozen. Once no candidate can get three votes, let it run with `lab thaw`.
+        Time is still frozen. Once no candidate can get three votes, resume time with `lab thaw`.
     predict:
       next:
         ask: What happens after a split vote?
@@ -263,8 +263,8 @@ steps:
       Start **two** candidates in the same term, and let one of them get the votes of both remaining
       nodes.
 
-      The old leader is down, and time is frozen. Watch the loser: what does the winner send to it,
-      and what role does it take?
+      The old leader is down, and time is frozen. Watch the loser: what does it receive from the
+      winner, and what role does it take?
     do:
       - Make the timer of {follower:1} expire.
       - Do the same for {follower:2}, in the same term.
@@ -288,13 +288,13 @@ steps:
       by-hand: While time is frozen, one candidate gets the votes of two other nodes.
       by-hand-saw: No candidate got two other votes while time was frozen.
       no-rival: >-
-        The winner had no rival in its term, or time ran before it had its votes. Keep time frozen,
-        make two timers expire, and deliver one candidate's requests.
+        The winner had no rival in its term, or time resumed before it got the votes. Keep time
+        frozen, make two timers expire, and deliver one candidate's requests.
       one-each: >-
-        Each candidate got one vote, so neither can win. Deliver both requests of one candidate
-        before those of its rival.
+        Each candidate got one other vote, so neither can win. Deliver both requests of one
+        candidate before those of its rival.
       still-frozen: >-
-        Time is still frozen. Once one candidate has both votes, let it run with `lab thaw`.
+        Time is still frozen. Once one candidate has both votes, resume time with `lab thaw`.
     predict:
       role:
         ask: >-
@@ -314,18 +314,18 @@ steps:
       Watch which reply commits the entry, and when the client gets its OK.
 
       A log entry is **committed** when it can no longer be lost. It is **applied** when a node
-      executes it on its data, which the paper calls the *state machine*.
+      executes it on its data. The paper calls that data the *state machine*.
     do:
       - Write in the background (`&`), because the reply comes later.
       - Deliver the oldest message. Repeat until the entry is committed.
     hints:
       - The leader's log counts as one copy. How many more make a majority of five?
-      - 'Each follower needs two messages: one from the leader, and its reply.'
+      - 'Deliver two messages per follower: the leader''s request, then the reply.'
     debrief: |
       A write is appended to the leader's log, replicated to a **majority**, committed
       (commitIndex), applied to the state machine (lastApplied), and only then answered.
 
-      It does not matter that some followers lack the entry, because the leader keeps sending it.
+      It does not matter that some followers lack the entry, because the leader keeps resending it.
       Followers learn that an entry is committed from the next AppendEntries.
     says:
       in-order: >-
@@ -344,7 +344,7 @@ steps:
     predict:
       copies:
         ask: When the leader commits the entry, how many copies does it know of, including its own?
-        against: It commits as soon as a majority has the entry.
+        against: The leader commits as soon as a majority has the entry.
         because: >-
           The third copy makes a majority, and the leader commits immediately. It does not wait for
           the other two nodes.
@@ -363,13 +363,13 @@ steps:
     goal: |
       Write a value, drop the message that carries the entry to {follower:1}, and let time run.
 
-      When does the client get its OK, and how does {follower:1} get the entry after all?
+      When does the client get its OK, and how does {follower:1} eventually get the entry?
     do:
       - Write in the background, because time is frozen.
       - Drop the message to {follower:1}.
       - Let time run.
     hints:
-      - The reply to the client waits for a majority. Does that have to include {follower:1}?
+      - The reply to the client waits for a majority. Must the majority include {follower:1}?
       - The leader tracks how much of the log each follower has.
     debrief: |
       The reply to the client waits for a **majority**, not for the slowest node. The leader keeps
@@ -380,8 +380,7 @@ steps:
       `SET` changes nothing, but repeating `INCR` may count twice.
     says:
       retried: >-
-        An entry is lost on its way to a follower, is committed without that follower, and is sent
-        again.
+        An entry is lost on its way to a follower. The leader commits it anyway, and resends it.
       retried-saw: No lost entry has been committed and resent yet.
       retried-look: '`lab log {follower:1}` shows that follower''s log.'
       nothing-lost: >-
@@ -393,7 +392,7 @@ steps:
         {saw:who} is not the leader, so it forwards your write to {leader}. That message has to be
         delivered too. If your shell is waiting, press Ctrl-C first.
       still-frozen: >-
-        Time is still frozen. Once you have dropped the message, let it run with `lab thaw`.
+        Time is still frozen. Once you have dropped the message, resume time with `lab thaw`.
     predict:
       waits:
         ask: One follower lacks the entry. Which nodes must have it before the client gets its OK?
@@ -401,7 +400,7 @@ steps:
           all: all five nodes
           majority: a majority
           slowest: the slowest node
-        against: In that case, one slow node could stall the whole cluster.
+        against: If the leader waited for that, one slow node could stall the whole cluster.
         because: >-
           Once a majority has the entry, it is committed and acknowledged. One slow node therefore
           does not slow down the cluster.
@@ -411,9 +410,9 @@ steps:
     goal: |
       Kill the follower {follower:1}, write while it is down, and start it again.
 
-      Watch its log. How does it get the entry that it missed?
+      Watch the follower's log. How does it get the entry that it missed?
     do:
-      - Kill its process.
+      - Kill the follower's process.
       - Write while it is down.
       - Start it again, with the same disk.
     hints:
@@ -424,14 +423,16 @@ steps:
       so it restarts as a follower.
 
       Each AppendEntries names the preceding entry (prevLogIndex). If the follower's log does not
-      match there, it rejects the message, and the leader retries from an earlier entry. Once the
-      logs match, the leader sends everything that is missing (§5.3). No manual repair is needed.
+      match at that entry, the follower rejects the message, and the leader retries from an earlier
+      entry. Once the logs match, the leader sends everything that is missing (§5.3). No manual
+      repair is needed.
 
       The next lab is about network partitions and safety.
     says:
       caught-up: A node goes down, misses a write, and receives the entry after it restarts.
       caught-up-saw: No node has missed a write and caught up yet.
-      caught-up-look: '`lab log {follower:1}` shows its log. The order is: kill, write, start.'
+      caught-up-look: >-
+        `lab log {follower:1}` shows the follower's log. The order is: kill, write, start.
       written-before: >-
         All nodes were running when you wrote, so none of them missed anything. Kill a follower
         first, then write, then start it.

@@ -24,7 +24,7 @@ steps:
       *在真实集群中*，客户端会配置多个地址，一个节点没有响应就换下一个。这里的节点使用 Redis 协议，所以也可以用 `redis-cli -h {follower:1}` 连接。
     says:
       forwarded: follower 收到写入请求，转发给 leader，再把响应返回给客户端。
-      forwarded-saw: 还没有经 follower 转发并得到响应的写入。
+      forwarded-saw: 还没有写入请求经 follower 转发并得到响应。
       forwarded-look: '`lab client {follower:1} SET {key} {value}` 会通过 follower 写入。'
       asked-the-leader: 你直接写给了 leader {leader}，因此没有发生转发。请改为向 follower 写入。
     predict:
@@ -45,7 +45,7 @@ steps:
       - 恢复时间。
     hints:
       - 时间冻结时，什么都不会发生。
-      - 多数是指超过全部五个节点的一半。
+      - 多数是指全部五个节点中的半数以上。
     debrief: |
       这就是一次完整的选举（见 Raft 论文 §5.2，Ongaro 与 Ousterhout，2014）：计时器超时后，节点把 term 加一，投自己一票，并向其他节点发送 RequestVote；得到**多数**选票后，它就成为 leader。
 
@@ -57,7 +57,7 @@ steps:
     predict:
       votes:
         ask: 在五个节点的集群中，candidate 需要几票才能当选（包括自己的一票）？
-        against: 所需票数是超过五的一半的最小整数。
+        against: 五个节点中，至少几票才算过半？
         because: 自己的一票再加两票。任意两个多数集合必有公共节点，而每个节点在一个 term 内只投一票，所以一个 term 不会有两个 leader。
 
   heartbeat:
@@ -105,10 +105,10 @@ steps:
     title: 杀掉 leader
     goal: 杀掉 leader {leader}，观察其余四个节点：谁的计时器先超时？新 leader 的 term 是多少？
     do:
-      - 终止它的进程，效果与 `kill -9` 相同。
+      - 终止 leader 的进程，效果与 `kill -9` 相同。
     hints:
       - 四个节点仍能选出 leader，因为三票就够了。选举需要几秒钟。
-      - 没有人通知 follower 说 leader 已故障，它们只是不再收到心跳。
+      - follower 得不到 leader 故障的通知，只是不再收到心跳。
     debrief: |
       Raft 没有故障通知，follower 只知道自己太久没有收到消息。
 
@@ -130,7 +130,7 @@ steps:
           at-once: 连接一断开就发现
           after-timeout: 选举计时器超时的时候
           told: 收到其他节点通知的时候
-        against: 它们能区分 leader 故障和网络故障吗？
+        against: follower 能区分 leader 故障和网络故障吗？
         because: 连接断开不能说明 leader 已故障，也可能是网络出了问题。
 
   no-majority:
@@ -174,7 +174,7 @@ steps:
     goal: |
       让**三个**节点在同一个 term 参选，制造一次无人当选的选举。
 
-      原 leader 已停止，还剩四个 follower，时间已冻结。每个 candidate 都会投自己一票，那么其中任何一个最多能得几票？
+      原 leader 已停止，还剩四个 follower，时间已冻结。每个 candidate 都会投自己一票，那么一个 candidate 最多能得几票？
     do:
       - 让 {follower:1} 的计时器超时。
       - 让 {follower:2} 的计时器超时。
@@ -215,7 +215,7 @@ steps:
       - 恢复时间。
     hints:
       - 谁的请求先到，节点就把票投给谁。
-      - 心跳中带有 term。只要它不小于 candidate 自己的 term，就说明选举已经结束。
+      - 心跳中带有 term。只要该 term 不小于 candidate 自己的 term，就说明选举已经结束。
     debrief: |
       至此你已看到 candidate 的全部三种结局：自己当选、无人当选、其他节点当选。
 
@@ -226,7 +226,7 @@ steps:
       by-hand: 时间冻结期间，一个 candidate 得到另外两个节点的选票。
       by-hand-saw: 时间冻结期间，还没有 candidate 得到另外两票。
       no-rival: 当选者在该 term 没有对手，或者它得到选票之前时间就恢复了。应当保持时间冻结，让两个计时器超时，再投递其中一个 candidate 的请求。
-      one-each: 两个 candidate 各得一票，谁也无法当选。应当先投递同一个 candidate 的两条请求，再投递对手的。
+      one-each: 两个 candidate 各得到一张其他节点的选票，谁也无法当选。应当先投递同一个 candidate 的两条请求，再投递对手的。
       still-frozen: 时间仍然冻结。等一个 candidate 得到两票后，用 `lab thaw` 恢复时间。
     predict:
       role:
@@ -249,7 +249,7 @@ steps:
       - 投递最早的一条消息。重复执行，直到条目被提交。
     hints:
       - leader 自己的日志算一份，还要几份才构成五个节点的多数？
-      - 每个 follower 需要投递两条消息：leader 的请求和它的响应。
+      - 每个 follower 需要投递两条消息：leader 的请求和 follower 的响应。
     debrief: |
       一次写入依次经过：追加到 leader 的日志、复制到**多数**节点、提交（commitIndex）、应用到状态机（lastApplied），最后才响应客户端。
 
@@ -278,7 +278,7 @@ steps:
   lost-letter:
     title: 消息丢失
     goal: |
-      写入一个值，丢弃把该条目发给 {follower:1} 的消息，然后恢复时间。
+      写入一个值，丢弃发往 {follower:1} 的那条复制消息，然后恢复时间。
 
       客户端何时收到 OK？{follower:1} 最终又是怎样得到这个条目的？
     do:
@@ -315,9 +315,9 @@ steps:
     goal: |
       杀掉 follower {follower:1}，在它停机期间写入，然后重新启动它。
 
-      观察它的日志：它是怎样补上错过的条目的？
+      观察该 follower 的日志：它是怎样补上错过的条目的？
     do:
-      - 杀掉它的进程。
+      - 杀掉该 follower 的进程。
       - 在它停机期间写入。
       - 用原来的磁盘重新启动它。
     hints:
@@ -332,7 +332,7 @@ steps:
     says:
       caught-up: 一个节点停机期间错过了写入，重启后补上了该条目。
       caught-up-saw: 还没有节点错过写入后又追上。
-      caught-up-look: '`lab log {follower:1}` 显示它的日志。顺序是：杀掉、写入、启动。'
+      caught-up-look: '`lab log {follower:1}` 显示该 follower 的日志。顺序是：杀掉、写入、启动。'
       written-before: 写入时所有节点都在运行，没有节点错过条目。请先杀掉一个 follower，再写入，最后启动它。
       too-few: 剩下的节点太少，无法提交。多数至少需要五个节点中的三个。
       killed-the-leader: 你杀掉的是 leader，其他节点要先选出新的 leader。之后请向仍在运行的节点写入。

@@ -5,10 +5,10 @@ explain: >-
   was discarded after the network was repaired, and why is that safe?
 about: |
   A network partition splits a cluster into groups that cannot reach each other. This lab shows why
-  Raft stays correct. You will separate two nodes from the other three, see the minority's write
-  stall and then be overwritten, and see a candidate with an outdated log lose an election. The last
-  step covers the subtlest rule of the paper: an entry from an earlier term is not committed by
-  counting its copies.
+  Raft stays correct. You will separate two nodes from the other three. A write to the minority will
+  stall and be overwritten, and a candidate with an outdated log will lose an election. The last
+  step covers the subtlest rule of the paper: a leader never commits an entry from an earlier term
+  just because a majority has it.
 
   As in the previous lab, a node's **log** is its ordered list of writes, and a **term** is the
   number of an election.
@@ -45,7 +45,7 @@ steps:
         of the new leader. Leave at most one follower on its side.
       too-small: >-
         No three nodes can reach each other, so no leader can be elected. Reconnect three followers.
-      one-way: You cut only one direction. Name two groups to cut both directions.
+      one-way: You cut only one direction. To cut both directions, name two groups of nodes.
     predict:
       old:
         ask: >-
@@ -54,7 +54,7 @@ steps:
         options:
           'yes': 'yes'
           'no': 'no'
-        because: It sees no higher term, so it does not step down.
+        because: The old leader sees no higher term, so it does not step down.
       side:
         ask: Which side can elect a new leader?
         options:
@@ -85,8 +85,8 @@ steps:
       majority's entry is committed.
 
       The same log index now holds two different entries: the stalled write, and the new leader's
-      empty entry (no-op). Their terms distinguish them. Note that a timeout is neither success nor
-      failure: the client does not know the outcome.
+      empty entry (no-op). The two entries have different terms. Note that a timeout is neither
+      success nor failure: the client does not know the outcome.
     says:
       no-ok: The write to {leader:2} is not committed, and its client got no OK.
       hangs: A write to {leader:2} is in two logs, but not in the log of {leader}.
@@ -106,15 +106,15 @@ steps:
       copies:
         ask: How many logs will contain the write to {leader:2}?
         against: Count the old leader and the nodes that it can still reach.
-        because: It is in the old leader's own log, and in that of the follower on its side.
+        because: The write is in the logs of the old leader and of the follower on its side.
 
   heal:
     title: Repair the network
     goal: |
       Repair the network, and watch the log of the old leader, {leader:2}.
 
-      Each side has one write. The write to {leader:2} is not committed, and the write to {leader}
-      is.
+      Each side has one write. The write to {leader:2} is not committed, but the write to {leader}
+      is committed.
     do:
       - Repair every link.
     hints:
@@ -123,16 +123,16 @@ steps:
     debrief: |
       The old leader sees a higher term and steps down. Its last entry conflicts with the new
       leader's entry at the same index, so it **deletes the conflicting entries** and copies the new
-      leader's (§5.3).
+      leader's entries (§5.3).
 
       The deleted entry was never committed and no client got an OK for it, so no guarantee is
       broken. A committed entry is never deleted (Leader Completeness).
     says:
       stepped-down: '{leader:2} sees a higher term and steps down.'
       stepped-down-saw: '{leader:2} has not stepped down yet.'
-      overwritten: '{leader:2} deletes its conflicting entries and copies the new leader''s.'
+      overwritten: '{leader:2} deletes its conflicting entries and copies the new leader''s log.'
       overwritten-saw: '{leader:2} has not deleted anything from its log yet.'
-      overwritten-look: '`lab log {leader:2}` shows its log.'
+      overwritten-look: '`lab log {leader:2}` shows the old leader''s log.'
       killed-it: You killed {leader:2}. It has to be running to step down.
       one-way: Only one direction is repaired, so the two leaders still cannot communicate.
     predict:
@@ -141,14 +141,15 @@ steps:
         options:
           'yes': 'yes'
           'no': 'no'
-        because: It was not committed and conflicts with the new leader's log, so it is overwritten.
+        because: >-
+          The entry is uncommitted and conflicts with the new leader's log, so it is overwritten.
       why:
         ask: The two leaders can reach each other again. Which one steps down?
         options:
           older: the one with the older entry
           term: the one with the lower term
           vote: both, and there is a new election
-        against: They compare a number that every message carries.
+        against: The leaders compare a number that every message carries.
         because: >-
           Every message carries a term. A node that sees a higher term immediately becomes a
           follower, whatever its role.
@@ -156,15 +157,15 @@ steps:
   stale-log:
     title: A candidate with an outdated log
     goal: |
-      **Hold** all the messages of one follower, so that it misses a write. Then release them, and
-      see whether the other nodes vote for it.
+      **Hold** all the messages of one follower, so that it misses a write. Then release the
+      messages, and see whether the other nodes vote for that follower.
 
-      While it is isolated, it receives no heartbeats, so its election timer expires. Cutting its
-      links works too.
+      While the follower is isolated, it receives no heartbeats, so its election timer expires.
+      Cutting its links works too.
     do:
       - Hold all messages to and from {follower:1}.
-      - Write a value that it will miss.
-      - Once it is a candidate, release the messages.
+      - Write a value that the follower will miss.
+      - Once the follower is a candidate, release the messages.
     hints:
       - A RequestVote contains the length of the candidate's log and the term of its last entry.
       - The candidate has the highest term, but that alone is not enough.
@@ -172,15 +173,15 @@ steps:
       A voter compares the two logs: first by the **term of the last entry**, and then by **length**
       (§5.4.1). It rejects a candidate whose log is less up to date than its own.
 
-      A committed entry is on a majority, and winning an election takes a majority. The two overlap,
-      so a node that lacks a committed entry cannot become the leader. Note that the candidate's
-      high term still made the old leader step down.
+      A committed entry is on a majority, and winning an election takes a majority. The two
+      majorities overlap, so a node that lacks a committed entry cannot become the leader. Note that
+      the candidate's high term still made the old leader step down.
     says:
       refused: A candidate is refused a vote because its log lacks a committed entry.
       refused-saw: No node has rejected a candidate for an outdated log yet.
       held-the-leader: >-
-        You are holding the messages of the leader, {leader}, so no node can hear it. Hold those of
-        one follower instead.
+        You are holding the messages of the leader, {leader}, so no node can hear it. Hold one
+        follower's messages instead.
       too-early: >-
         {saw:who} caught up before its timer expired, so it never asked for votes. Hold its
         messages, write again, and wait until it is a candidate before you release them.
@@ -193,14 +194,14 @@ steps:
         options:
           'yes': 'yes'
           'no': 'no'
-        because: Its log lacks a committed entry.
+        because: The isolated node's log lacks a committed entry.
       compared:
         ask: What does a voter compare first, to decide whose log is more up to date?
         options:
           length: the length of the log
           last-term: the term of the last entry
           commit: commitIndex
-        against: That value is either not in a RequestVote, or is compared later.
+        against: The value that you chose is either not in a RequestVote, or is not compared first.
         because: >-
           The term of the last entry comes first. The length decides only if the terms are equal, as
           they were here. A long log may consist of entries that an old leader never committed.
@@ -220,10 +221,10 @@ steps:
       - Let time run, and watch when COMMIT advances.
     hints:
       - A new leader starts by appending an empty entry of its own term.
-      - Counting copies is not enough for an entry from an earlier term.
+      - An entry from an earlier term is not committed just because a majority has it.
     debrief: |
-      A leader counts copies only for entries of **its own term**. Once such an entry is committed,
-      all earlier entries are committed too.
+      A leader commits an entry by counting its copies only if the entry is from **the leader's own
+      term**. Once such an entry is committed, all earlier entries are committed too.
 
       Figure 8 of the paper shows why. An old entry can be on a majority and still be overwritten by
       a leader whose last entry has a higher term. Once the new leader's own entry is on a majority,
@@ -234,7 +235,8 @@ steps:
     says:
       by-hand: A node was elected while time was frozen.
       by-hand-saw: No node has been elected while time was frozen.
-      by-hand-look: '`lab step {follower:1} timer` makes it a candidate. It then needs two votes.'
+      by-hand-look: >-
+        `lab step {follower:1} timer` creates a candidate, which then needs two more votes.
       by-itself: >-
         With time running, the nodes elect a leader and commit too quickly to observe. Elect the
         leader by hand first.
@@ -244,7 +246,7 @@ steps:
       look-then-thaw: >-
         Look at the state now: there is a leader, every running node has the entry, and COMMIT has
         not advanced. Then let time run.
-      still-frozen: Time is still frozen. Once there is a leader, let it run with `lab thaw`.
+      still-frozen: Time is still frozen. Once there is a leader, resume time with `lab thaw`.
     predict:
       committed:
         ask: >-
@@ -253,12 +255,12 @@ steps:
         options:
           'yes': 'yes'
           'no': 'no'
-        because: It is not from the new leader's term, so counting its copies does not commit it.
+        because: The entry is from an earlier term, so being on a majority is not enough.
       waits-for:
         ask: What must happen before the new leader commits the old entry?
         options:
           old-entry: the old entry reaches a majority
-          own-entry: an entry of its own term reaches a majority
+          own-entry: an entry of the new term reaches a majority
           all: the old entry reaches all five nodes
         against: Copies of an entry from an earlier term are not counted.
-        because: When an entry of its own term is committed, so is every entry before it.
+        because: Committing an entry of the leader's own term also commits every earlier entry.

@@ -10,13 +10,13 @@ steps:
   partition:
     title: 制造网络分区
     goal: |
-      把网络分成两部分，让 leader {leader} 处在**较小**的一侧：单独一个，或者带一个 follower。
+      把网络分成两部分，让 leader {leader} 处在**较小**的一侧：这一侧最多再有一个 follower。
 
       链路切断后消息会被悄悄丢弃，节点得不到任何通知。请观察较大的一侧会怎样做，以及 {leader} 能否察觉。
     do:
       - 切断两侧之间的所有链路。
     hints:
-      - 较大的一侧收不到心跳了。它一共有几票？
+      - 较大的一侧收不到心跳了。这一侧一共有几票？
       - 较大一侧的消息到不了 {leader}，所以它无从得知有了更大的 term。
     debrief: |
       现在有两个 leader，但它们属于**不同的 term**。Raft 保证的是*每个 term* 至多一个 leader（选举安全性）。原 leader 得不到多数节点的确认，无法提交任何条目，所以不会造成危害。
@@ -27,14 +27,14 @@ steps:
       heard-of-it: '{leader} 已不是 leader：它重启过，或者通过尚未切断的链路得知了新 leader。应当用一条命令同时切断所有链路。'
       other-sides: '{leader} 仍能连通至少两个节点，因此要么仍占多数，要么会得知新 leader。它这一侧最多只能留一个 follower。'
       too-small: 没有任何三个节点彼此连通，因此选不出 leader。请让三个 follower 恢复连通。
-      one-way: 你只切断了一个方向。写出两组节点才会切断两个方向。
+      one-way: 你只切断了一个方向。在命令中列出两组节点，才会双向切断。
     predict:
       old:
         ask: '{leader} 与多数节点断开后，还会认为自己是 leader 吗？'
         options:
           'yes': 会
           'no': 不会
-        because: 它见不到更大的 term，所以不会退位。
+        because: 原 leader 见不到更大的 term，所以不会退位。
       side:
         ask: 哪一侧能选出新的 leader？
         options:
@@ -78,7 +78,7 @@ steps:
       copies:
         ask: 写给 {leader:2} 的条目会出现在几份日志中？
         against: 请数一数原 leader 和它仍能连通的节点。
-        because: 它在原 leader 自己的日志中，也在同侧那个 follower 的日志中。
+        because: 该条目在原 leader 的日志中，也在同侧 follower 的日志中。
 
   heal:
     title: 网络恢复之后
@@ -94,13 +94,13 @@ steps:
     debrief: |
       原 leader 看到更大的 term 后退位。它最后的条目与新 leader 在同一位置的条目冲突，于是它**删除冲突的条目**，改用新 leader 的条目（§5.3）。
 
-      被删除的条目从未提交，也没有客户端因它收到过 OK，所以没有违反任何保证。已提交的条目永远不会被删除（leader 完整性）。
+      被删除的条目从未提交，客户端也没有收到过它的 OK，所以没有违反任何保证。已提交的条目永远不会被删除（leader 完整性）。
     says:
       stepped-down: '{leader:2} 看到更大的 term 后退位。'
       stepped-down-saw: '{leader:2} 还没有退位。'
       overwritten: '{leader:2} 删除冲突的条目，并复制新 leader 的条目。'
       overwritten-saw: '{leader:2} 还没有删除任何条目。'
-      overwritten-look: '`lab log {leader:2}` 显示它的日志。'
+      overwritten-look: '`lab log {leader:2}` 显示原 leader 的日志。'
       killed-it: 你杀掉了 {leader:2}。它必须在运行才能退位。
       one-way: 只恢复了一个方向，两个 leader 仍然无法通信。
     predict:
@@ -109,14 +109,14 @@ steps:
         options:
           'yes': 还在
           'no': 不在了
-        because: 它没有提交，又与新 leader 的日志冲突，所以会被覆盖。
+        because: 该条目没有提交，又与新 leader 的日志冲突，所以会被覆盖。
       why:
         ask: 两个 leader 重新连通后，哪一个会退位？
         options:
           older: 条目较旧的那个
           term: term 较小的那个
           vote: 两个都退位，重新选举
-        against: 它们比较的是每条消息都携带的一个数字。
+        against: 两个 leader 比较的是每条消息都携带的一个数字。
         because: 每条消息都带有 term。节点无论是什么角色，一看到更大的 term 就立即变为 follower。
 
   stale-log:
@@ -124,21 +124,21 @@ steps:
     goal: |
       **扣留**一个 follower 的全部消息，让它错过一次写入；然后放行，观察其他节点是否给它投票。
 
-      被隔离期间它收不到心跳，选举计时器就会超时。切断它的链路也可以达到同样的效果。
+      该 follower 被隔离期间收不到心跳，选举计时器就会超时。切断它的链路也可以达到同样的效果。
     do:
       - 扣留 {follower:1} 收发的全部消息。
-      - 写入一个值，让它错过。
-      - 等它成为 candidate 后，放行消息。
+      - 在该 follower 被隔离期间写入一个值。
+      - 等该 follower 成为 candidate 后，放行消息。
     hints:
       - RequestVote 中带有 candidate 的日志长度和最后一个条目的 term。
       - 这个 candidate 的 term 最大，但仅凭这一点还不够。
     debrief: |
-      投票者比较双方的日志：先比**最后一个条目的 term**，相同时再比**长度**（§5.4.1）。如果 candidate 的日志不如自己的新，就拒绝投票。
+      投票者比较双方的日志：先比**最后一个条目的 term**，相同时再比**长度**（§5.4.1）。如果 candidate 的日志比自己的旧，就拒绝投票。
 
       已提交的条目存在于多数节点上，当选也需要多数选票，两个多数必有交集，所以缺少已提交条目的节点不可能当选。不过请注意，这个 candidate 较大的 term 仍然迫使原 leader 退位了。
     says:
       refused: candidate 的日志缺少已提交的条目，投票请求被拒绝。
-      refused-saw: 还没有节点因日志落后而拒绝 candidate。
+      refused-saw: 还没有 candidate 因日志落后而被拒绝。
       held-the-leader: 你扣留的是 leader {leader} 的消息，所有节点都收不到它的心跳了。请改为扣留一个 follower 的消息。
       too-early: '{saw:who} 在计时器超时之前就追上了日志，所以没有请求投票。请重新扣留它的消息并写入，等它成为 candidate 后再放行。'
       not-behind: 有 candidate 得到了选票，说明它的日志并不落后。应当在扣留消息期间写入，等它成为 candidate 后再放行。
@@ -148,9 +148,9 @@ steps:
         options:
           'yes': 会
           'no': 不会
-        because: 它的日志缺少一个已提交的条目。
+        because: 被隔离节点的日志缺少一个已提交的条目。
       compared:
-        ask: 判断谁的日志更新时，投票者首先比较什么？
+        ask: 判断哪份日志较新时，投票者首先比较什么？
         options:
           length: 日志的长度
           last-term: 最后一个条目的 term
@@ -173,15 +173,15 @@ steps:
       - 新 leader 上任后，首先追加一个属于自己 term 的空条目。
       - 对于旧 term 的条目，只统计副本数是不够的。
     debrief: |
-      leader 只对**自己 term** 的条目统计副本数。这样的条目一旦提交，它之前的所有条目也随之提交。
+      只有**当前 term** 的条目，leader 才能靠统计副本数来提交。这样的条目一旦提交，它之前的所有条目也随之提交。
 
-      论文的图 8 说明了原因：旧条目即使已在多数节点上，仍可能被最后条目 term 更大的 leader 覆盖。而新 leader 自己的条目到达多数节点之后，这样的对手就不可能当选了。
+      论文的图 8 说明了原因：旧条目即使已在多数节点上，仍可能被覆盖，因为另一个节点的最后一个条目可能有更大的 term，从而当选。而新 leader 自己的条目到达多数节点之后，这样的对手就不可能当选了。
 
       至此你已验证了 Raft 的核心：选举、复制，以及投票和提交的规则。论文还讨论了快照和成员变更。
     says:
       by-hand: 时间冻结期间选出了 leader。
       by-hand-saw: 时间冻结期间还没有选出 leader。
-      by-hand-look: '`lab step {follower:1} timer` 使它成为 candidate，之后它还需要两票。'
+      by-hand-look: '`lab step {follower:1} timer` 使该节点成为 candidate，之后还需要两票。'
       by-itself: 时间恢复后，选举和提交进行得太快，无法观察中间状态。应当先手动选出 leader。
       with-its-own: 新 leader 提交了自己 term 的条目，旧条目随之提交。
       with-its-own-saw: 新 leader 还没有提交自己 term 的条目。
@@ -194,12 +194,12 @@ steps:
         options:
           'yes': 已提交
           'no': 未提交
-        because: 它不属于新 leader 的 term，所以不能靠统计副本数来提交。
+        because: 旧条目不属于新 leader 的 term，所以不能靠统计副本数来提交。
       waits-for:
         ask: 满足什么条件后，新 leader 才会提交旧条目？
         options:
           old-entry: 旧条目到达多数节点
-          own-entry: 它自己 term 的条目到达多数节点
+          own-entry: 当前 term 的条目到达多数节点
           all: 旧条目到达全部五个节点
         against: 旧 term 条目的副本数不作为提交的依据。
-        because: 它自己 term 的条目提交后，之前的所有条目都随之提交。
+        because: 当前 term 的条目提交后，之前的所有条目都随之提交。

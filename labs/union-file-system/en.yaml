@@ -7,9 +7,9 @@ explain: >-
   add or remove a branch while it is mounted?
 about: |
   Suppose that a hundred containers need the same Debian system, and each wants to modify it. A
-  hundred copies waste disk space, but a single shared copy must not be written. A union file system
-  solves this. It stacks several directories, called **branches**, so that they appear as one, and
-  writes only to the top branch.
+  hundred copies waste disk space, but if they share one copy, none of them may modify it. A union
+  file system solves this. It stacks several directories, called **branches**, so that they appear
+  as one, and writes only to the top branch.
 
   You will mount three branches and find out where files come from, where changes go, and what a
   deletion leaves behind. You will then change the branches of a live mount, and spread new files
@@ -47,8 +47,8 @@ steps:
       only a view, and `umount MountPoint` removes it.
 
       *On a real machine*, `mount -t aufs` needs a patched kernel, because AUFS was never merged
-      into Linux. Docker now uses overlayfs, which has the same idea but fixes its layers at mount
-      time.
+      into Linux. Docker now uses overlayfs, which works similarly but cannot change its layers
+      after mounting.
     says:
       overlayfs: >-
         You mounted overlayfs, but this lab is about AUFS. Unmount it, then mount with `-t aufs`.
@@ -73,7 +73,7 @@ steps:
           two: only two
           both: both files
         against: Directories with the same name do not hide each other.
-        because: Directories with the same name are merged. Only files hide each other.
+        because: Directories with the same name are merged. Only files hide lower files.
 
   new-name:
     title: Where a new file goes
@@ -85,7 +85,7 @@ steps:
     do:
       - Go to the directory that contains the branches.
       - Create the file through the union.
-      - Look for it in the branches.
+      - Look for the file in the branches.
     hints:
       - '`lab union /srv/union/MountPoint` lists the branches and their permissions.'
       - >-
@@ -97,14 +97,14 @@ steps:
       creates the parent directory there. It copies the directory's owner, mode and times, but not
       its contents.
 
-      AUFS only searches upwards, which is why the writable branch goes on top. If there is none
-      above, the write fails with `Read-only file system` (EROFS).
+      AUFS only searches upwards, which is why the writable branch goes on top. If no writable
+      branch is above, the write fails with `Read-only file system` (EROFS).
     says:
       placed: '`{dir}/{new}` was created through MountPoint, and the union chose its branch.'
       placed-saw: '`{dir}/{new}` has not been created through MountPoint yet.'
       placed-look: '`find /srv/union/Branch-* -name {new}`'
       writable-too: >-
-        Branch-1 is writable now, so it could receive the new file. Make it read-only again.
+        Branch-1 is writable now, so it could receive the new file. Make the branch read-only again.
       not-through-the-union: >-
         The union did not choose the branch for this `{new}`. Remove the file, then create it as
         `MountPoint/{dir}/{new}`.
@@ -136,9 +136,9 @@ steps:
     title: Copy-up
     goal: |
       Read `{low}` through MountPoint, then open it for writing, then append a line. Find out which
-      of the three operations copies it to Branch-0.
+      of the three operations copies the file to Branch-0.
 
-      The file has 64 KiB and exists only in Branch-2, which is read-only.
+      The file is 64 KiB long and exists only in Branch-2, which is read-only.
     do:
       - Go to the directory that contains the branches.
       - Read the file.
@@ -152,8 +152,8 @@ steps:
       above and modifies the copy. This is called **copy-up**. The copy hides the original, which
       stays unchanged.
 
-      - Only a **real change** triggers it: a write, a truncation, chmod, chown or touch. Reading or
-        opening does not. (overlayfs copies as soon as a file is opened for writing.)
+      - Only a **real change** triggers a copy-up: a write, a truncation, chmod, chown or touch.
+        Reading or opening does not. (overlayfs copies as soon as a file is opened for writing.)
       - The **whole file** is copied, so the first write to a large file is slow.
       - The copy is named `.wh..wh.{low}.XXXX` until it is complete, so no program sees half a file.
     says:
@@ -203,25 +203,26 @@ steps:
       Delete `{own}` and `{low}` through the union, and see what appears in Branch-0.
 
       `{own}` is in the writable Branch-0, and `{low}` is in the read-only Branch-2. How can AUFS
-      delete a file from a branch that it must not write?
+      delete a file from a branch that it may not modify?
     do:
       - Go to the directory that contains the branches.
-      - Delete the file of the writable branch.
-      - Delete the file of the read-only branch.
+      - Delete the file that is in the writable branch.
+      - Delete the file that is in the read-only branch.
       - List both branches. Names that start with `.wh..wh.` are internal to AUFS.
     hints:
       - '`ls -A` also lists names that start with a dot.'
       - A marker is needed only if a lower branch has a file to hide.
     debrief: |
-      To delete a file of a read-only branch, AUFS creates a **whiteout** in a writable branch above
-      it. A whiteout is an empty file, `.wh.NAME`, that hides NAME in all lower branches.
+      To delete a file that is in a read-only branch, AUFS creates a **whiteout** in a higher,
+      writable branch. A whiteout is an empty file, `.wh.NAME`, that hides NAME in all lower
+      branches.
 
       `{own}` existed only in Branch-0, so it was simply deleted and needs no whiteout.
 
       Docker image layers record deletions with the same `.wh.` files. The format comes from AUFS.
     says:
       removed: Both files were deleted through the union.
-      removed-saw: At least one of them has not been deleted through the union yet.
+      removed-saw: At least one file has not been deleted through the union yet.
       removed-look: '`ls /srv/union/MountPoint`'
       marked: Branch-0 contains the empty file `.wh.{low}`.
       marked-look: '`ls -A /srv/union/Branch-0`'
@@ -262,14 +263,14 @@ steps:
     do:
       - Go to the directory that contains the branches.
       - Find the whiteout. Names that start with `.wh..wh.` are internal to AUFS.
-      - Remove it from the branch.
+      - Remove the whiteout from the branch.
       - Read the file through the union.
     hints:
       - A whiteout only hides a file. The original is still in Branch-2.
       - Remove the whiteout in Branch-0, not in MountPoint.
     debrief: |
       Without the whiteout, the original in Branch-2 is visible again. The deletion never touched
-      it.
+      that file.
 
       So **keep the `.wh.` files when you copy or replace a writable branch**, or deleted files will
       reappear. If you create a file with the same name through the union, AUFS removes the whiteout
@@ -277,7 +278,7 @@ steps:
     says:
       made-anew: >-
         You created a new {low}. It replaced the whiteout, but it also hides the original. Delete
-        it, which brings the whiteout back, and then remove the whiteout.
+        the new file. That brings the whiteout back, which you can then remove.
     predict:
       content:
         ask: What will MountPoint/{low} contain once the whiteout is removed?
@@ -292,11 +293,11 @@ steps:
       Delete the directory `{dir}`, create a new one **with the same name**, and see whether the old
       files reappear.
 
-      It has one file in Branch-1 and one in Branch-2. Both branches are read-only.
+      The directory has one file in Branch-1 and one in Branch-2. Both branches are read-only.
     do:
       - Go to the directory that contains the branches.
       - Delete the directory.
-      - Look at the marker that this leaves.
+      - Look at the marker that the deletion leaves.
       - Create the directory again.
       - List the new directory, in the union and in Branch-0.
     hints:
@@ -307,9 +308,9 @@ steps:
         The name exists again, so a whiteout cannot be used. Look for a marker inside the new
         directory.
     debrief: |
-      After `rm -r`, Branch-0 has the whiteout `.wh.{dir}`. `mkdir` replaces it with a real
-      directory that contains the marker `.wh..wh..opq`. This makes the directory **opaque**: lower
-      directories with the same name are not merged into it.
+      After `rm -r`, Branch-0 has the whiteout `.wh.{dir}`. `mkdir` replaces the whiteout with a
+      real directory that contains the marker `.wh..wh..opq`. The marker makes the directory
+      **opaque**: lower directories with the same name are not merged into it.
 
       Without the marker, the files `one` and `two` would reappear in the new directory.
     says:
@@ -347,8 +348,8 @@ steps:
     goal: |
       Change Branch-1 to `ro+wh` without unmounting, and see whether `{low}` is still visible.
 
-      Branch-1 used to be writable, and still contains the whiteout `.wh.{low}`. It is now mounted
-      as `ro`.
+      Branch-1 used to be writable, and still contains the whiteout `.wh.{low}`. The branch is now
+      mounted as `ro`.
     do:
       - See whether {low} is visible.
       - Change the permission of the live mount.
@@ -357,8 +358,8 @@ steps:
       - AUFS does not look for whiteouts in an `ro` branch.
       - '`ro+wh` means that the branch is read-only, but its whiteouts apply.'
     debrief: |
-      AUFS **ignores** whiteouts in an `ro` branch. An ordinary read-only directory has none, and
-      skipping the lookup is faster.
+      AUFS **ignores** whiteouts in an `ro` branch. An ordinary read-only directory has no
+      whiteouts, and skipping the lookup is faster.
 
       When a formerly writable layer is reused as a read-only one, like the middle layers of a
       Docker image, its deletions must still apply. That is what `ro+wh` is for.
@@ -370,13 +371,13 @@ steps:
       live-look: '`lab union /srv/union/MountPoint`'
       not-live: >-
         You mounted the union again with `ro+wh`. This step asks you to change the **live** mount,
-        which does not disturb running programs. Remove `+wh` with a remount, then add it in the
-        same way.
-      no-whiteout: The whiteout in Branch-1 is gone, so nothing hides {low}. Create it again.
+        which does not disturb running programs. Remove `+wh` with a remount, then add it back with
+        another remount.
+      no-whiteout: The whiteout in Branch-1 is gone, so nothing hides {low}. Recreate the whiteout.
       another-branch: This step changes only Branch-1. Branch-2 must stay `ro`.
       made-writable: >-
-        You made Branch-1 `rw`. Its whiteouts apply now, but it is also writable. Change it back to
-        `ro`, then to `ro+wh`.
+        You made Branch-1 `rw`. Its whiteouts apply now, but the branch is also writable. Change it
+        back to `ro`, then to `ro+wh`.
     predict:
       before:
         ask: >-
@@ -408,8 +409,8 @@ steps:
       - Removing a branch only takes it out of the union. Its directory is not changed.
     debrief: |
       AUFS can add, remove and modify branches while it is mounted. A new branch hides files below
-      it, and removing a branch reveals them again. overlayfs cannot do this, because its layers are
-      fixed at mount time.
+      it, and removing the branch reveals them again. overlayfs cannot do this, because its layers
+      are fixed at mount time.
 
       `del:` fails with EBUSY while a file in the branch is open. You can try this by holding a file
       open with `tail -f FILE &`.
@@ -421,20 +422,21 @@ steps:
       live-look: '`lab union /srv/union/MountPoint`'
       not-live: >-
         You mounted the union again with Extra. This step asks you to change the **live** mount.
-        Remove Extra with a remount, then add it in the same way.
+        Remove Extra with a remount, then add it back with another remount.
       wrong-branch: You removed Branch-1. This step removes only Branch-2.
       another-place: Extra is not at index 1. Remove it, then add it again.
       still-three: Extra has been added. Now remove Branch-2.
     predict:
       middle:
         ask: >-
-          Until now, only Branch-1 had `{middle}`. Which branch does it come from after Extra is
-          added?
+          Until now, only Branch-1 had `{middle}`. Which branch does the file come from after Extra
+          is added?
         against: Look at the order of the branches. Extra has index 1.
         because: Extra is at index 1, above Branch-1.
       own:
         ask: >-
-          Until now, only Branch-0 had `{own}`. Which branch does it come from after Extra is added?
+          Until now, only Branch-0 had `{own}`. Which branch does the file come from after Extra is
+          added?
         against: Look at the order of the branches. Extra has index 1.
         because: Branch-0 is still on top, and hides the file in Extra.
       disk:
@@ -470,11 +472,11 @@ steps:
       six-saw: Some of the six files are missing.
       six-look: '`ls /srv/union/MountPoint`'
       balanced: Branch-0 and Branch-1 store three files each.
-      balanced-saw: They do not, or the policy did not place the files.
+      balanced-saw: The split is uneven, or the policy did not choose the branches.
       balanced-look: '`ls /srv/union/Branch-0 /srv/union/Branch-1`'
       made-before: >-
-        The six files are not split evenly. They were created before the policy was set, or by an
-        editor whose temporary files also take turns. Create them again.
+        The six files are not split evenly. Either they were created before the policy was set, or
+        an editor's temporary files used up some turns. Create the files again.
       other-branches: >-
         Branch-0 and Branch-1 should take turns, so Branch-0 must stay writable and Branch-2
         read-only.
@@ -484,7 +486,7 @@ steps:
     predict:
       share:
         ask: How many of the six new files will be in Branch-1?
-        against: The writable branches take turns. How many of them are there?
+        against: The writable branches take turns. How many branches are writable?
         because: >-
           Two branches are writable, and they take turns. Branch-2 is read-only and gets no files.
 
@@ -505,9 +507,9 @@ steps:
       - The Avail column of `df -h` shows the free space.
       - The order of the branches does not matter for this policy.
     debrief: |
-      `create=mfs` chooses by free space, not by branch order. The measurement is cached, for 30
-      seconds by default. Several small disks can thus form one large pool, and if one fails, the
-      files on the others remain readable.
+      `create=mfs` chooses by free space, not by branch order. By default, it measures the free
+      space at most every 30 seconds. Several small disks can thus form one large pool, and if one
+      fails, the files on the others remain readable.
 
       However, **each file is stored whole in one branch**, however large it is. This is not RAID.
     says:
@@ -515,7 +517,7 @@ steps:
         You left out `create=mfs`, so the default policy places new files. Unmount, then mount again
         with `,create=mfs`.
       by-room: '{new} was created while both disks were writable and the policy was `mfs`.'
-      by-room-saw: It has not been created that way yet.
+      by-room-saw: The file has not been created that way yet.
       by-room-look: '`rm /srv/pool/all/{new}; echo {n0} > /srv/pool/all/{new}`'
       made-before: >-
         {new} was created earlier or directly on a disk, so `create=mfs` did not place it. Create it
@@ -535,8 +537,8 @@ steps:
       MountPoint. Then change `Branch-1/{middle}` and `Branch-2/{new}` directly, and see which
       change the union notices.
 
-      `ro` means that AUFS does not write to the branch. `rr` (real read-only) promises that nothing
-      else does either.
+      `ro` means that AUFS does not write to the branch. `rr` (real read-only) promises that no
+      other program writes to it either.
     do:
       - Go to the directory that contains the branches.
       - Mount the union.
@@ -546,14 +548,14 @@ steps:
       - AUFS trusts that an rr branch never changes, and does not watch it.
     debrief: |
       AUFS has to watch an `ro` branch, because another program may change it directly. The option
-      `udba` (user's direct branch access) sets how closely. An `rr` branch is assumed never to
-      change, so AUFS skips the watching and trusts its cache, which is faster.
+      `udba` (user's direct branch access) sets how closely AUFS watches. An `rr` branch is assumed
+      never to change, so AUFS skips the watching and trusts its cache, which is faster.
 
       If an `rr` branch does change, readers get stale content. Use `rr` only for media that
       **cannot** be written, such as a CD or a squashfs.
 
       The real AUFS returns stale content only for a file that was **replaced**, as by `sed -i`.
-      Here it also does so for a file that was overwritten in place.
+      This version also returns stale content for a file that was overwritten in place.
     says:
       not-rr: Branch-2 is `ro`, so AUFS watches it too. Mount it with `=rr`.
       not-read-before: >-

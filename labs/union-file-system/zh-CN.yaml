@@ -2,7 +2,7 @@ title: AUFS：联合文件系统
 asks: GlusterFS 和 AUFS 两种文件系统的工作原理、特点以及使用方式
 explain: 请用自己的话说明 AUFS 的工作原理和特点：读文件时，内容来自哪个分支？修改或删除只读分支中的文件时会发生什么？再说明它的使用方式：`mount` 如何叠加目录？rw 和 ro 是什么意思？如何在挂载状态下添加或移除分支？
 about: |
-  假设一百个容器需要同一套 Debian 系统，而且各自都要修改它。复制一百份太浪费磁盘，共用一份又不能写入。联合文件系统解决了这个问题：它把多个目录（称为**分支**，branch）叠加成一个目录，并且只写最上层的分支。
+  假设一百个容器需要同一套 Debian 系统，而且各自都要修改它。复制一百份太浪费磁盘，共用一份则谁都不能修改。联合文件系统解决了这个问题：它把多个目录（称为**分支**，branch）叠加成一个目录，并且只写最上层的分支。
 
   你将挂载三个分支，弄清文件从哪里读出、修改写到哪里、删除会留下什么；然后在线调整分支，并把新文件分散到多个可写分支。分支都是普通目录，随时可以查看。
 
@@ -36,7 +36,7 @@ steps:
       serves:
         ask: '`cat MountPoint/{name}` 读到的是哪个分支中的文件？'
         against: 哪些分支里有 {name}？其中哪个在最上面？
-        because: 文件来自含有 {name} 的最上层分支，下层的同名文件被遮盖。
+        because: 在含有 {name} 的分支中，文件来自最上层的那个，下层的同名文件被遮盖。
       names:
         ask: '`ls MountPoint` 会列出几个名字？'
         against: 多个分支中都有的名字只列出一次。
@@ -59,7 +59,7 @@ steps:
     do:
       - 进入各分支所在的目录。
       - 通过挂载点创建文件。
-      - 在各分支中查找它。
+      - 在各分支中查找该文件。
     hints:
       - '`lab union /srv/union/MountPoint` 会列出各分支及其权限。'
       - AUFS 从不写只读分支，但可以在可写分支中补建缺少的目录。
@@ -71,7 +71,7 @@ steps:
       placed: '`{dir}/{new}` 是通过 MountPoint 创建的，所在分支由 AUFS 选定。'
       placed-saw: 还没有通过 MountPoint 创建 `{dir}/{new}`。
       placed-look: '`find /srv/union/Branch-* -name {new}`'
-      writable-too: Branch-1 现在可写，新文件可能写到它里面。请把它改回只读。
+      writable-too: Branch-1 现在可写，新文件可能写入该分支。请把该分支改回只读。
       not-through-the-union: 这个 `{new}` 所在的分支不是 AUFS 选定的。请先删除它，再通过 `MountPoint/{dir}/{new}` 创建。
     predict:
       permission:
@@ -88,7 +88,7 @@ steps:
           Branch-0: Branch-0
           Branch-1: Branch-1（有这个目录）
           Branch-2: Branch-2（最下层）
-        against: 那个分支是只读的。
+        against: 你选的分支是只读的。
         because: 父目录在只读的 Branch-1 中，它上方最近的可写分支是 Branch-0。
 
   copy-up:
@@ -182,7 +182,7 @@ steps:
           own: 只有 {own}
           low: 只有 {low}
           both: 两个都会
-        against: 只有下层文件会显露出来时，才需要标记。
+        against: 只有下层存在同名文件时，才需要标记。
         because: 下层没有 {own}，无需遮盖；{low} 仍在 Branch-2 中，必须遮盖。
       lower:
         ask: 执行 `rm MountPoint/{low}` 后，Branch-2/{low} 还在吗？
@@ -200,7 +200,7 @@ steps:
     do:
       - 进入各分支所在的目录。
       - 找到 whiteout。以 `.wh..wh.` 开头的是 AUFS 的内部文件。
-      - 从分支中删除它。
+      - 从分支中删除 whiteout。
       - 通过挂载点读取文件。
     hints:
       - whiteout 只是遮盖文件，原文件仍在 Branch-2 中。
@@ -210,7 +210,7 @@ steps:
 
       因此，**复制或替换可写分支时必须保留 `.wh.` 文件**，否则已删除的文件会重新出现。如果通过挂载点新建同名文件，AUFS 会自动去掉 whiteout。
     says:
-      made-anew: 你新建了一个 {low}。它取代了 whiteout，但同样遮盖了原文件。请先删除它（whiteout 会重新出现），再删除 whiteout。
+      made-anew: 你新建了一个 {low}。它取代了 whiteout，但同样遮盖了原文件。请先删除新文件（whiteout 会重新出现），再删除 whiteout。
     predict:
       content:
         ask: 删除 whiteout 后，MountPoint/{low} 的内容是什么？
@@ -233,7 +233,7 @@ steps:
       - 分别在挂载点和 Branch-0 中查看新目录。
     hints:
       - 下层两个分支中都有同名目录。如果照常合并，已删除的文件就会重新出现。
-      - 这个名字又存在了，不能再用 whiteout。请在新目录里面找标记。
+      - 同名目录已重新创建，不能再用 whiteout。请在新目录里面找标记。
     debrief: |
       执行 `rm -r` 后，Branch-0 中出现 whiteout `.wh.{dir}`。`mkdir` 用真正的目录取代它，并在其中放入标记 `.wh..wh..opq`，表示这个目录是**不透明的**（opaque）：下层的同名目录不再合并进来。
 
@@ -258,14 +258,14 @@ steps:
         options:
           whiteout: .wh.{dir}
           opaque: '{dir}/.wh..wh..opq'
-        because: 这个名字重新存在，whiteout 就被去掉了，改由新目录中的 .wh..wh..opq 遮盖下层文件。
+        because: 目录重建后，whiteout 就被去掉了，改由新目录中的 .wh..wh..opq 遮盖下层文件。
 
   mod:
     title: 修改权限：ro 与 ro+wh
     goal: |
       在不卸载的情况下把 Branch-1 改为 `ro+wh`，观察 `{low}` 是否仍然可见。
 
-      Branch-1 曾经是可写分支，其中留有 whiteout `.wh.{low}`。它现在的权限是 `ro`。
+      Branch-1 曾经是可写分支，其中留有 whiteout `.wh.{low}`。该分支现在的权限是 `ro`。
     do:
       - 查看 {low} 是否可见。
       - 在线修改权限。
@@ -283,8 +283,8 @@ steps:
       live: 权限是在线修改的。
       live-saw: 还没有在线修改权限。
       live-look: '`lab union /srv/union/MountPoint`'
-      not-live: 你用 `ro+wh` 重新挂载了一次，而这一步要求**在线**修改，这样不会影响正在运行的程序。请先用 remount 去掉 `+wh`，再用同样的方法加上。
-      no-whiteout: Branch-1 中的 whiteout 已被删除，{low} 无法再被遮盖。请重新创建它。
+      not-live: 你卸载后用 `ro+wh` 重新挂载了，而这一步要求**在线**修改，这样不会影响正在运行的程序。请先用 remount 去掉 `+wh`，再用同样的方法加上。
+      no-whiteout: Branch-1 中的 whiteout 已被删除，{low} 不再被遮盖。请重新创建 whiteout。
       another-branch: 这一步只修改 Branch-1，Branch-2 应保持 `ro`。
       made-writable: 你把 Branch-1 改成了 `rw`。它的 whiteout 生效了，但分支也变得可写。请先改回 `ro`，再改为 `ro+wh`。
     predict:
@@ -323,7 +323,7 @@ steps:
       live: 分支是在线增删的。
       live-saw: 还没有在线添加分支。
       live-look: '`lab union /srv/union/MountPoint`'
-      not-live: 你带着 Extra 重新挂载了一次，而这一步要求**在线**修改。请先用 remount 移除 Extra，再用同样的方法添加。
+      not-live: 你卸载后加上 Extra 重新挂载了，而这一步要求**在线**修改。请先用 remount 移除 Extra，再用同样的方法添加。
       wrong-branch: 你移除了 Branch-1，而这一步只应移除 Branch-2。
       another-place: Extra 的序号不是 1。请先移除，再重新添加。
       still-three: Extra 已添加，现在请移除 Branch-2。
@@ -365,9 +365,9 @@ steps:
       six-saw: 六个文件还不齐全。
       six-look: '`ls /srv/union/MountPoint`'
       balanced: Branch-0 和 Branch-1 各保存了三个文件。
-      balanced-saw: 不是各三个，或者这些文件不是按策略分配的。
+      balanced-saw: 两个分支的文件数不是各三个，或者这些文件不是按策略分配的。
       balanced-look: '`ls /srv/union/Branch-0 /srv/union/Branch-1`'
-      made-before: 六个文件没有平均分配：它们是在设置策略之前创建的，或者编辑器的临时文件也参与了轮流。请重新创建。
+      made-before: 六个文件没有平均分配：它们是在设置策略之前创建的，或者编辑器的临时文件也参与了轮流分配。请重新创建。
       other-branches: 应由 Branch-0 和 Branch-1 轮流保存，所以 Branch-0 要保持可写，Branch-2 要保持只读。
       no-turns: 分支还没有轮流保存。Branch-1 必须可写，**并且**策略必须是 `rr`。
     predict:
@@ -397,7 +397,7 @@ steps:
     says:
       no-policy: 你漏写了 `create=mfs`，新文件仍按默认策略分配。请先卸载，再加上 `,create=mfs` 重新挂载。
       by-room: 创建 {new} 时，两块磁盘都可写，且策略为 `mfs`。
-      by-room-saw: 还没有在这种条件下创建它。
+      by-room-saw: 还没有在这种条件下创建该文件。
       by-room-look: '`rm /srv/pool/all/{new}; echo {n0} > /srv/pool/all/{new}`'
       made-before: '{new} 是之前创建的，或者是直接写到磁盘上的，没有经过 `create=mfs` 的选择。请重新创建。'
       one-writable: 两块磁盘都必须是可写分支。不写 `=rw` 时只有第一个可写。请先卸载，再给两个分支都加上 `=rw` 重新挂载。

@@ -5,9 +5,9 @@ asks: >-
 about: |
   A container should keep its data on a replicated GlusterFS volume. There are two ways to do this:
   mount the volume on the host (server1) and **bind** it into the container, or let the container
-  **mount it itself**. You will try both, and also a common mistake: binding a **brick**, one
-  server's storage directory, instead of the volume. Then you kill a brick while the container is
-  running, and watch it heal.
+  **mount it itself**. You will try both. You will also see a common mistake: binding a **brick**
+  (one server's storage directory) instead of the volume. Then you kill a brick while the container
+  runs, and watch the brick heal.
 
   The pool and the volume gv0 already exist. The lab *GlusterFS: fault tolerance* shows how to
   create them.
@@ -38,17 +38,18 @@ steps:
       mounted-saw: The volume is not mounted on /mnt/gv0.
       mounted-look: '`mount`'
       one-too-high: >-
-        You mounted the volume on /mnt instead of /mnt/gv0, which is now hidden. Unmount it first.
+        You mounted the volume on /mnt, so it hides the directory /mnt/gv0. Unmount /mnt, then mount
+        on /mnt/gv0.
       not-mounted: >-
         The volume is not mounted on /mnt/gv0, so `{note}` is in an ordinary directory and not on
         any brick. Mount the volume, then write the file again.
-      apart: You ran a command in the container, and it has no /mnt/gv0/{note} of its own.
+      apart: You ran a command in the container, and the container has no /mnt/gv0/{note}.
       apart-saw: You have not looked inside the container yet.
       apart-look: '`lxc-attach -n web -- cat /mnt/gv0/{note}`'
       own-file: >-
         You created /mnt/gv0/{note} inside the container. That file is in /var/lib/lxc/web/rootfs,
         not on the volume. Leave the container with `exit` if you are in it, and remove the
-        directory.
+        directory that you created.
       other-name: Your container has a different name. Every step of this lab uses `web`.
       not-started: The container exists, but it is not running.
     predict:
@@ -67,8 +68,8 @@ steps:
       the container `web`. Then, **inside the container**, write its host name to `/shared/{other}`,
       and look for the file on the bricks.
 
-      This takes one line in the container's configuration. The target path is written without the
-      leading `/`.
+      The bind mount takes one line in the container's configuration. The target path is written
+      without the leading `/`.
     do:
       - Add the line to the configuration.
       - Restart the container, so that it reads the configuration.
@@ -83,8 +84,8 @@ steps:
       three bricks. The container sees only a directory, and knows nothing about servers or
       replicas.
 
-      That the file exists proves little. The real evidence is that the **file system type** in the
-      container is `fuse.glusterfs`, and that the file is on **every** brick.
+      Seeing the file in the container proves little. The real evidence is that the **file system
+      type** in the container is `fuse.glusterfs`, and that the file is on **every** brick.
     says:
       inside: In the container, /shared is the volume (fuse.glusterfs).
       inside-saw: The volume is not mounted there, or the container is not running.
@@ -109,10 +110,10 @@ steps:
         An `lxc.mount.entry` line in the configuration is invalid, as the error from `lxc-start`
         explains. Remove all such lines, then add the correct one.
       not-restarted: >-
-        The line is in the configuration, but the container was started before you added it.
+        The line is in the configuration, but you have not restarted the container since adding it.
       in-its-own-rootfs: >-
-        Nothing was mounted on /shared when the container wrote, so the file is in **its own root
-        file system**, under /var/lib/lxc/web/rootfs/shared. Restart the container with the
+        Nothing was mounted on /shared when the container wrote, so the file is in **the container's
+        root file system**, under /var/lib/lxc/web/rootfs/shared. Restart the container with the
         `lxc.mount.entry` line, and write again.
       from-outside: '{other} exists, but it was not written from inside the container.'
     predict:
@@ -122,19 +123,19 @@ steps:
           '0': 0 (it stays in the container)
           '1': 1 (on the container's server)
           '3': 3 (on every server)
-        against: The directory that is bound is the volume. How many copies does it keep?
+        against: The bound directory is the volume. How many copies does the volume keep?
         because: The container writes through the volume, which keeps three copies.
 
   brick:
     title: Find the mistake
     goal: |
-      `web` is now running with a **different** line in its configuration, one that students often
-      write.
+      The container `web` now has a **different** mount line in its configuration. Students often
+      write this line.
 
       As before, write the container's host name to `/shared/{other}`. Then find out what is wrong,
       but do not fix it.
     do:
-      - Read the line.
+      - Read the mount line.
       - Write in the container. If you opened a shell there, leave it with `exit`.
       - List the three bricks.
       - Ask the volume whether anything needs healing.
@@ -155,7 +156,7 @@ steps:
       file must be on *every* brick. Always write through a mount of the volume, never into a brick.
     says:
       works: The container wrote /shared/{other} and can read it.
-      works-saw: The container has not written the file, or it does not contain the host name `web`.
+      works-saw: The container has not written its host name, `web`, to the file.
       works-look: '`lxc-attach -n web -- cat /shared/{other}`'
       one-brick: Only server1 has {other}. server2 and server3 do not.
       one-brick-look: >-
@@ -192,10 +193,10 @@ steps:
       Let the container `web` **mount the volume itself** on its `/srv`, and write its host name to
       `{other}` there.
 
-      This needs `/dev/fuse`, which the container has, and a network. For this step its network
-      interface has been removed, so that you can see how to configure one.
+      The mount needs a network and `/dev/fuse`. The container has `/dev/fuse`, but its network
+      interface has been removed so that you can see how to configure one.
     do:
-      - Give it a network interface on the bridge lxcbr0.
+      - Give the container a network interface on the bridge lxcbr0.
       - Restart the container, so that it reads the configuration.
       - Mount the volume inside the container.
       - Write the file. If you opened a shell in the container, leave it with `exit`.
@@ -229,11 +230,11 @@ steps:
         host. Run `mount` inside the container instead.
       no-network: >-
         The container has only a loopback interface, so it cannot reach the servers. Add
-        `lxc.net.0.type = veth` and `lxc.net.0.link = lxcbr0` to its configuration, restart it, and
-        mount again.
+        `lxc.net.0.type = veth` and `lxc.net.0.link = lxcbr0` to its configuration, restart the
+        container, and mount again.
       in-its-own-rootfs: >-
-        Nothing is mounted on /srv in the container, so the file is in its own root file system.
-        Mount the volume, then write again.
+        Nothing is mounted on /srv in the container, so the file is in the container's root file
+        system. Mount the volume, then write again.
       written-outside: >-
         The file is in /srv on the **host**, because your own shell handles a `>` outside the
         quotes. Put the redirection in quotes, so that the container's shell handles it.
@@ -251,7 +252,8 @@ steps:
           container: in the container
           world: on the host
         because: >-
-          The container's `mount` command started it, so it inherits the container's namespaces.
+          The container's `mount` command started the client, which inherits the container's
+          namespaces.
 
   kill-brick:
     title: A brick fails while the container runs
@@ -282,11 +284,11 @@ steps:
       missed-saw: '{victim} has not missed anything yet.'
       missed-look: '`gluster volume heal gv0 info`'
       whole-server: >-
-        You stopped all of {victim}, as in a power failure. This step kills only its brick. Start
-        the server again, then kill the brick.
+        You stopped the whole server {victim}, as in a power failure. This step kills only its
+        brick. Start the server again, then kill the brick.
       wrong-brick: >-
-        The brick of another server is down. This step kills only the brick of {victim}, so start
-        the others again first.
+        The brick of another server is down. This step kills only the brick of {victim}, so restart
+        the other bricks first.
       killed-the-client: >-
         You killed the **client**, the process behind /mnt/gv0, so neither the host nor the
         container can read. The last step covers that case. This step kills the brick of {victim}.
@@ -304,14 +306,14 @@ steps:
           read: only read
           none: nothing
         against: Count the copies that are still available. Are they a majority?
-        because: Two of three copies are a majority, so the client continues with them.
+        because: Two of three copies are a majority, so the client keeps using those two.
 
   heal:
     title: The brick returns and is healed
     goal: Start the brick of {victim} again, and watch it receive the file that the container wrote.
     do:
       - Start the missing bricks.
-      - Once {other} is healed, confirm that every count is 0.
+      - Once {other} is healed, confirm that each brick lists 0 entries.
       - Read the file on {victim}.
     hints:
       - Which process notices that a brick has returned?
@@ -320,8 +322,8 @@ steps:
       The client reconnected to the brick by itself, and the self-heal daemon copied the missed
       file. The container needed no restart.
 
-      You have now shown that a container can keep using the volume through a failure and its
-      repair, which is what the homework asks for.
+      You have now shown that a container can keep using the volume while a brick fails and heals,
+      which is what the homework asks for.
     says:
       deleted: '`{other}` was removed from the volume, so there is nothing to heal.'
       healed: '{other} was copied from a good replica to {victim}.'
@@ -347,10 +349,10 @@ steps:
     title: When the client fails
     goal: |
       Kill the **client on the host**, and see which of the container's two mounts still works. Then
-      repair the other one.
+      repair the broken mount.
 
-      `web` has the same volume mounted twice: the host's mount is bound to /shared, and its own
-      mount is on /srv.
+      The container `web` sees the same volume twice: the host's mount is bound to /shared, and the
+      container's own mount is on /srv.
     do:
       - Kill the client of the host's mount.
       - Read through the bind mount.
@@ -360,21 +362,21 @@ steps:
       - Read again.
     hints:
       - Every read goes through a client process. Which client serves each path?
-      - The container's mount table was copied when it started.
+      - The container got its copy of the mount when it started.
     debrief: |
       A bind mount stops working when its client process dies. All the bricks were healthy, but the
       container got `Transport endpoint is not connected`. Replication protects against failed
       *bricks*, not against a failed *client*. The container's own mount was unaffected.
 
       Mounting again on the host does not help a running container, which keeps the old mount until
-      it restarts. The restart also removed the container's own mount on /srv: mounts that should
-      survive a restart belong in the configuration.
+      it restarts. The restart also removed the container's own mount on /srv. To keep a mount
+      across restarts, add it to the configuration.
     says:
       killed: The client of the host's mount was killed.
-      killed-saw: It has not been killed yet.
+      killed-saw: That client has not been killed yet.
       killed-look: '`lab status`'
       again: The container can read /shared/{note} again.
-      again-saw: The container cannot read it.
+      again-saw: The container cannot read the file.
       again-look: '`lxc-attach -n web -- cat /shared/{note}`'
       unmounted-before: >-
         You unmounted /mnt/gv0 on the host. The container keeps its mount, so the client is still
@@ -384,7 +386,7 @@ steps:
         the host. Mount /srv again first.
       own-mount-gone: >-
         The mount on /srv disappeared because you stopped the container, not because the host's
-        client died. Mount it again before you answer the question.
+        client died. Mount /srv again before you answer the question.
       still-the-dead-one: >-
         The volume is mounted again on the host, but the container still has the **old** mount,
         whose client is dead. Restart the container.

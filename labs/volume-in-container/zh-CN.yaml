@@ -26,12 +26,12 @@ steps:
       mounted: 卷已挂载到 /mnt/gv0（fuse.glusterfs）。
       mounted-saw: 卷还没有挂载到 /mnt/gv0。
       mounted-look: '`mount`'
-      one-too-high: 你把卷挂载到了 /mnt 而不是 /mnt/gv0，后者因此被遮住了。请先卸载。
+      one-too-high: 你把卷挂载到了 /mnt，遮住了目录 /mnt/gv0。请先卸载 /mnt，再挂载到 /mnt/gv0。
       not-mounted: 卷没有挂载到 /mnt/gv0，所以 `{note}` 在普通目录中，不在任何 brick 上。请先挂载卷，再重新写入。
       apart: 你已在容器中执行过命令，且容器中没有自己的 /mnt/gv0/{note}。
       apart-saw: 你还没有在容器中查看过。
       apart-look: '`lxc-attach -n web -- cat /mnt/gv0/{note}`'
-      own-file: 你在容器里创建了 /mnt/gv0/{note}。它位于 /var/lib/lxc/web/rootfs 中，而不在卷上。如果你还在容器里，请先用 `exit` 退出，再删除这个目录。
+      own-file: 你在容器里创建了 /mnt/gv0/{note}。它位于 /var/lib/lxc/web/rootfs 中，而不在卷上。如果你还在容器里，请先用 `exit` 退出，再删除你创建的目录。
       other-name: 你创建的容器名字不对，本实验各步骤都使用 `web`。
       not-started: 容器已创建，但没有运行。
     predict:
@@ -63,7 +63,7 @@ steps:
       仅仅看到文件存在还不能说明问题。真正的证据是：容器中的**文件系统类型**为 `fuse.glusterfs`，并且**每个** brick 上都有这个文件。
     says:
       inside: 容器中的 /shared 是卷（fuse.glusterfs）。
-      inside-saw: 那里没有挂载卷，或者容器没有运行。
+      inside-saw: 该目录上没有挂载卷，或者容器没有运行。
       inside-look: '`lxc-attach -n web -- df -T /shared`'
       everywhere: 容器把主机名 `web` 写入了 {other}，三个 brick 上都有这个文件。
       everywhere-look: '`for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done`'
@@ -88,7 +88,7 @@ steps:
   brick:
     title: 找出错误
     goal: |
-      `web` 的配置中现在换成了**另一行**，这是作业中常见的写法。
+      容器 `web` 的配置中现在换了**另一行**挂载配置，这是作业中常见的写法。
 
       请像刚才一样，在容器中把主机名写入 `/shared/{other}`，然后找出问题所在，但不要修正它。
     do:
@@ -103,7 +103,7 @@ steps:
     debrief: |
       这个错误的危险之处在于一切看起来都正常：读写都能成功，没有任何迹象表明数据只有**一份**。连 `heal info` 也显示 0，因为写入绕过了卷。这台服务器一旦故障，数据就丢失了。
 
-      有两种方法可以发现它：在容器中执行 `df -T`，类型应为 `fuse.glusterfs`；文件应出现在*每个* brick 上。写入必须通过卷的挂载点，绝不能直接写 brick。
+      有两种方法可以发现这个错误：在容器中执行 `df -T`，类型应为 `fuse.glusterfs`；文件应出现在*每个* brick 上。写入必须通过卷的挂载点，绝不能直接写 brick。
     says:
       works: 容器写入了 /shared/{other}，并且可以读取。
       works-saw: 容器还没有写入这个文件，或者内容不是主机名 `web`。
@@ -114,7 +114,7 @@ steps:
       zero-saw: 仍有条目待修复，或者有 brick 不在线。
       zero-look: '`gluster volume heal gv0 info`'
       mended: 你修正了这一行。实际使用时应当如此，但这一步是要观察**错误**写法的后果，请不要改动配置。
-      looked-for: 有命令**通过卷**（宿主机的 /mnt/gv0）访问了 {other}，卷因此发现了它并开始修复。这一步请只查看 brick。
+      looked-for: 有命令**通过卷**（宿主机的 /mnt/gv0）访问了 {other}，卷因此发现了该文件并开始修复。这一步请只查看 brick。
       through-the-volume: 每个 brick 上都有这个文件，因为它是在宿主机上通过**卷**写入的。引号之外的 `>` 由你当前的 shell 处理，而不是由容器处理。
       from-outside: '{other} 已存在，但不是在容器中写入的。'
     predict:
@@ -152,7 +152,7 @@ steps:
       采用绑定挂载时，多个容器共用一个客户端，不需要网络和 `/dev/fuse`；由容器自己挂载时，它不依赖宿主机的挂载，更便于迁移。
     says:
       inside: 容器中的 /srv 是卷（fuse.glusterfs）。
-      inside-saw: 那里没有挂载卷，或者容器没有运行。
+      inside-saw: 该目录上没有挂载卷，或者容器没有运行。
       inside-look: '`lxc-attach -n web -- df -T /srv`'
       client: 客户端进程在容器中运行。
       client-saw: 容器中没有客户端进程。
@@ -195,7 +195,7 @@ steps:
     debrief: |
       容器没有察觉任何异常。这就是容错：部分组件故障时**读写照常进行**，上层应用无需感知。
 
-      {victim} 错过了 `{other}`，另外两个 brick 已有记录。`gluster volume heal gv0 info` 会列出这个文件，以及缺少它的目录 `/`。
+      {victim} 错过了 `{other}`，另外两个 brick 已有记录。`gluster volume heal gv0 info` 会列出这个文件，以及它所在的目录 `/`。
     says:
       reads: 容器可以读取 {note} 和 {other}，且 {other} 的内容是主机名 `web`。
       reads-saw: 有文件无法读取，或者容器还没有把 `web` 写入 `{other}`。
@@ -203,9 +203,9 @@ steps:
       missed: 存活的 brick 已记录 {victim} 错过了 {other}。
       missed-saw: '{victim} 还没有错过任何写入。'
       missed-look: '`gluster volume heal gv0 info`'
-      whole-server: 你停止了整台 {victim}，相当于断电。这一步只应杀掉它的 brick 进程。请先启动服务器，再杀掉 brick。
+      whole-server: 你停止了整台服务器 {victim}，相当于断电。这一步只应杀掉它的 brick 进程。请先启动服务器，再杀掉 brick。
       wrong-brick: 另一台服务器的 brick 已停止。这一步只应杀掉 {victim} 的 brick，请先把其他 brick 重新启动。
-      killed-the-client: 你杀掉的是**客户端**，即为 /mnt/gv0 服务的进程，宿主机和容器都因此无法读取。最后一步会讨论这种情况，这一步应杀掉 {victim} 的 brick。
+      killed-the-client: 你杀掉的是**客户端**，也就是处理 /mnt/gv0 读写的进程，宿主机和容器都因此无法读取。最后一步会讨论这种情况，这一步应杀掉 {victim} 的 brick。
       only-the-manager: 你停止的是管理进程 **glusterd**。{victim} 上的 brick 进程 glusterfsd 仍在运行，照常接收数据。应当杀掉 brick 进程。
       nothing-written: brick 已停止，但此后容器还没有写入主机名。
       from-outside: '{other} 已存在，但不是在容器中写入的。'
@@ -224,7 +224,7 @@ steps:
     goal: 重新启动 {victim} 的 brick，观察它如何补上容器写入的文件。
     do:
       - 启动已停止的 brick。
-      - 等 {other} 修复后，确认各计数都是 0。
+      - 等 {other} 修复后，确认各 brick 的待修复条目数都是 0。
       - 在 {victim} 上读取该文件。
     hints:
       - 是哪个进程发现 brick 已经恢复？
@@ -257,7 +257,7 @@ steps:
     goal: |
       杀掉**宿主机上的客户端**，观察容器的两个挂载点中哪个仍然可用，然后修复另一个。
 
-      `web` 以两种方式挂载了同一个卷：宿主机的挂载绑定到 /shared，它自己的挂载在 /srv。
+      容器 `web` 以两种方式挂载了同一个卷：/shared 绑定自宿主机，/srv 由容器自己挂载。
     do:
       - 杀掉宿主机挂载点的客户端。
       - 通过绑定挂载读取。
@@ -271,13 +271,13 @@ steps:
     debrief: |
       客户端进程退出后，绑定进容器的挂载点也随之失效。所有 brick 都正常，容器却得到 `Transport endpoint is not connected`。副本能应对 *brick* 故障，却不能应对*客户端*故障。容器自己的挂载则不受影响。
 
-      在宿主机上重新挂载对运行中的容器没有帮助，它在重启之前一直持有旧的挂载。重启之后，容器自己在 /srv 上的挂载也消失了；需要在每次启动后都存在的挂载，应当写进配置。
+      在宿主机上重新挂载对运行中的容器没有帮助，它在重启之前一直持有旧的挂载。重启之后，容器自己在 /srv 上的挂载也消失了；要让挂载在重启后保留，应把它写进配置。
     says:
       killed: 宿主机挂载点的客户端已被杀掉。
-      killed-saw: 它还没有被杀掉。
+      killed-saw: 该客户端还没有被杀掉。
       killed-look: '`lab status`'
       again: 容器又可以读取 /shared/{note} 了。
-      again-saw: 容器无法读取它。
+      again-saw: 容器无法读取该文件。
       again-look: '`lxc-attach -n web -- cat /shared/{note}`'
       unmounted-before: 你在宿主机上卸载了 /mnt/gv0。容器仍持有原来的挂载，所以客户端还在运行。这一步要观察的是客户端**崩溃**的情况。
       own-client-dead: 你杀掉的是容器**自己的**客户端（为 /srv 服务），而这一步要杀掉宿主机上的客户端。请先重新挂载 /srv。
