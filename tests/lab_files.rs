@@ -182,7 +182,8 @@ fn an_error_in_the_texts_is_located() {
     }
 }
 
-/// `lab lint` exits with 4 and one line for an invalid lab, and with 0 for the built-in ones.
+/// For an invalid lab, `lab lint` prints one line and exits with 4. For the built-in labs, it exits
+/// with 0.
 #[test]
 fn lint_reports_errors_in_its_exit_code() {
     let lint = |args: &[&str]| {

@@ -139,8 +139,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
     }
 }
 
-/// Loads and lints the selected labs: the one in a folder, the one that matches a name or title, or
-/// all of them.
+/// Loads and lints the labs that the `said` argument selects. The argument is a lab's folder or
+/// part of a lab's name or title. Without it, all labs are selected.
 fn labs(said: Option<&str>, args: &Args) -> Result<Vec<Arc<Lab>>, ExitCode> {
     if let Some(folder) = said.and_then(own_folder) {
         return Lab::from_folder(&folder)
@@ -218,7 +218,7 @@ fn own_folder(said: &str) -> Option<PathBuf> {
     if path.is_dir() { Some(path) } else { path.parent().map(Path::to_path_buf) }
 }
 
-/// Opens a world that can see the current directory, and records there.
+/// Opens a world that can see the current directory, and records a shell session in that world.
 fn record_outside(folder: &Path, nodes: usize) -> ExitCode {
     if folder.exists() {
         return fail("lab record", &tr!("record-exists", folder = folder.display()), 2);
@@ -353,7 +353,8 @@ fn outside(lab: &Lab, how: &Test, step: Option<&str>, labs: Option<&Path>) -> Re
     run.args(["run", &seed, "--apart"]);
     run.args(see.iter().flat_map(|folder| ["--see".as_ref(), folder.as_os_str()]));
     run.args(["--", "terrarium", "lab", "test"]).arg(word);
-    // SAFETY: this is one system call between fork and exec. It ends the world when we exit.
+    // SAFETY: the closure makes only one system call between fork and exec. That call makes the
+    // world end when this process exits.
     unsafe { run.pre_exec(|| Ok(prctl::set_pdeathsig(Signal::SIGKILL)?)) };
     run.arg(seed).args(step.map(|step| format!("--step={step}"))).stdin(Stdio::null());
     run.args(how.json.then_some("--json"));

@@ -31,7 +31,7 @@ use crate::world::{Command, Name, World};
 /// An action of a lab.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Action {
-    /// A command of the world.
+    /// Runs a `lab` command in the world.
     Run(Line),
     /// Replaces the Raft cluster with a new one.
     Calm,
@@ -51,8 +51,8 @@ pub enum Action {
     Try(Vec<Action>),
     /// Repeats actions until a check passes.
     Repeat(Vec<Action>, Check, Duration),
-    /// The right answers, by question. The loader moves them into the questions, so performing this
-    /// action does nothing.
+    /// The right answers, by question id. The loader moves these answers into the questions, so
+    /// performing this action does nothing.
     Answer(BTreeMap<String, String>),
 }
 
@@ -264,7 +264,8 @@ pub fn act_all(actions: &[Action], context: &Context) -> Result<(), String> {
     Ok(())
 }
 
-/// Repeats the actions until the check passes. A round may fail: only the final state counts.
+/// Repeats the actions until the check passes. Errors in individual rounds are ignored, because
+/// only the final state matters.
 fn repeat(
     context: &Context,
     actions: &[Action],
@@ -329,8 +330,8 @@ fn calm(context: &Context) -> Result<(), String> {
     order(context, Command::Speed(speed))
 }
 
-/// Brings every node back and waits for a common leader. Unlike [`calm`], it keeps the logs and
-/// terms, so that consecutive steps describe the history of one cluster.
+/// Brings every node back and waits until all nodes follow one leader. Unlike [`calm`], this keeps
+/// the logs and terms, so that consecutive steps describe the history of one cluster.
 fn settle(context: &Context) -> Result<(), String> {
     let world = context.stage.world();
     let stopped = world.raft.nodes.iter().filter(|(name, _)| !world.runs(name));
@@ -392,7 +393,8 @@ fn still(context: &Context) -> Result<(), String> {
     }
 }
 
-/// Returns true if all nodes are up, follow one leader in its term, and have committed its log.
+/// Returns true if all nodes are up, follow one leader in that leader's term, and have committed
+/// the leader's whole log.
 pub fn is_calm(world: &World) -> bool {
     let scene = Scene { now: world, start: world };
     let Some(leader) = scene.find("leader").ok().and_then(|name| world.raft.nodes.get(&name))

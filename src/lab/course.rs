@@ -33,7 +33,7 @@ pub struct Lab {
     pub title: Text,
     /// Its introduction, in Markdown.
     pub about: Text,
-    /// The homework question that it answers. The report is organised by these questions.
+    /// The homework question that the lab answers. The report is organised by these questions.
     pub asks: Text,
     /// The essay prompt, in Markdown. Empty if the lab has no essay.
     pub explain: Text,
@@ -47,7 +47,8 @@ pub struct Lab {
     pub steps: Vec<Step>,
     /// The version of the lab: a digest of `lab.yaml`. Changing the texts does not change it.
     pub edition: String,
-    /// Earlier versions of `lab.yaml`. Work is graded by the version that it was done with.
+    /// Earlier versions of `lab.yaml`. A student's work is graded against the version that the
+    /// student used.
     pub earlier: Vec<Edition>,
     /// A notice for each of its files whose encoding had to be guessed.
     pub notices: Vec<String>,
@@ -132,8 +133,8 @@ pub struct Step {
     pub checks: Vec<Check>,
     /// Known mistakes.
     pub mistakes: Vec<Mistake>,
-    /// Verbs of `lab` (`cut`, `hold`, `drop`, `pause`, `freeze`) that are not reported as mistakes,
-    /// although the step does not list them.
+    /// Verbs of the `lab` command (`cut`, `hold`, `drop`, `pause`, `freeze`) that are not reported
+    /// as mistakes, even though the step's commands do not use them.
     pub allow: Vec<String>,
     /// Whether the step depends on state that is lost when the world closes, such as a tmpfs.
     pub volatile: bool,
@@ -156,9 +157,9 @@ pub struct Mistake {
     /// The actions with which `terrarium lab test` makes the mistake.
     #[serde(default)]
     pub make: Vec<Action>,
-    /// The command that repairs it. The screen offers it as the next command.
+    /// The command that repairs the mistake. The screen offers it as the next command.
     pub fix: Option<String>,
-    /// Whether only restarting the step repairs it.
+    /// Whether the mistake can only be repaired by restarting the step.
     #[serde(default)]
     pub restart: bool,
     /// Whether the message already states the remedy, as it does in older labs.
@@ -199,9 +200,9 @@ impl Lab {
         self.steps.iter().map(|step| step.points).sum()
     }
 
-    /// Renders a message, using the step's own text for its key or else that of the check kinds. A
-    /// key may list alternatives separated by `|`; the first one that has a text is used. A message
-    /// without a text is rendered as its key.
+    /// Renders a message. The key is looked up first in the step's own texts and then in the
+    /// messages of the check kinds. A key may list alternatives separated by `|`; the first
+    /// alternative that has a text is used. A message without a text is rendered as its key.
     pub fn say(&self, step: &Step, message: &Message, lang: Lang) -> String {
         let text = message
             .key

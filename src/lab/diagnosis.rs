@@ -11,12 +11,13 @@ use crate::world::world_state::{Process, State as Life};
 use crate::world::{Name, What, World};
 
 impl Step {
-    /// Returns the message of the first known mistake that applies. With `at_once`, considers only
-    /// mistakes that are reported without a check. The values that the mistake's condition observed
-    /// are available as placeholders such as `{saw:who}`.
+    /// Returns the message of the first known mistake that applies. If `at_once` is true, considers
+    /// only mistakes that are reported without waiting for a check. The values that the mistake's
+    /// condition observed are available as placeholders such as `{saw:who}`.
     pub fn mistake(&self, context: &Context, at_once: bool) -> Option<Message> {
         let mistyped = self.mistyped(context);
-        // After a mistyped argument, its consequences are more informative than the typo itself.
+        // If an argument was mistyped, consider all mistakes, because the consequences of a typo
+        // are more informative than the typo itself.
         let all = !at_once || mistyped.is_some();
         let made =
             self.mistakes.iter().filter(|mistake| mistake.at_once || all).find_map(|mistake| {
@@ -72,8 +73,8 @@ impl Step {
         {
             return Some(Message::new(key).with("who", who));
         }
-        // Only listed commands excuse a broken link: the setup may have healed the links that it
-        // broke.
+        // A broken link is expected only if the step lists or allows the command that breaks it.
+        // The setup is ignored, because it may have healed the links that it broke.
         let is_allowed = |verb: &str| {
             self.allow.iter().any(|allowed| allowed == verb)
                 || self.lines.iter().any(|one| one.line.split(' ').any(|word| word == verb))
@@ -106,7 +107,7 @@ impl Step {
         }
         let slip = |(at, one): (usize, &ToType)| Some((at, one.slip(line, *status == 0, context)?));
         let (at, (typed, meant)) = self.lines.iter().enumerate().find_map(slip)?;
-        // A later postcondition can hold even though this command was never run.
+        // The postcondition of a later command can hold even though this command was never run.
         let mut facts = self.lines[at..].iter().filter_map(|one| one.done.as_ref());
         let is_missing = facts.all(|done| !done.evaluate(context).passed);
         is_missing.then(|| Message::new("typed.other").with("typed", typed).with("meant", meant))
@@ -123,8 +124,13 @@ impl Step {
     }
 
     /// Detects a union, container, brick or node that has stopped since the step began, unless the
-    /// step itself kills a process of that kind. With `at_once`, reports it only if it is a union,
-    /// if the listed commands name it (they would fail), or if the nodes have lost their majority.
+    /// step itself kills a process of that kind.
+    ///
+    /// If `at_once` is true, the stopped process is reported only in these cases:
+    ///
+    /// * it serves a union;
+    /// * the listed commands name it, and would therefore fail;
+    /// * it is a Raft node, and the cluster has lost its majority.
     fn has_ended(&self, context: &Context, at_once: bool) -> Option<Message> {
         let lines: Vec<_> = self.lines.iter().map(|line| context.at_start(&line.line)).collect();
         let killed: Vec<_> = lines
@@ -170,8 +176,8 @@ impl Step {
     }
 
     /// Detects a volume that was mounted when the step began and is now unmounted or covered by
-    /// another mount. With `at_once`, an unmounted volume is reported only if the listed commands
-    /// name its mount point.
+    /// another mount. If `at_once` is true, an unmounted volume is reported only if the listed
+    /// commands name its mount point.
     fn unmounted(&self, context: &Context, at_once: bool) -> Option<Message> {
         let now = &context.world;
         let is_named = |what: &str| self.lines.iter().any(|one| one.line.contains(what));

@@ -41,7 +41,8 @@ pub struct Page {
 }
 
 impl Page {
-    /// Builds the record of a passed step from the checks' `context` and the answers they `heard`.
+    /// Builds the record of a passed step. `context` is the context of the checks, and `heard` has
+    /// the world's answers to their queries.
     pub fn of(
         context: &Context,
         heard: Heard,
@@ -61,8 +62,8 @@ impl Page {
         }
     }
 
-    /// Parses a record. Tries a strict parse first, because skipping unknown events is several
-    /// times slower and only records from other releases need it.
+    /// Parses a record. Tries a strict parse first, because the lenient parse that skips unknown
+    /// events is several times slower and is needed only for records from other releases.
     pub(crate) fn parse(json: &str) -> serde_json::Result<Self> {
         #[derive(Deserialize)]
         struct StrictEvidence {
@@ -152,7 +153,7 @@ impl Evidence {
         step.checks.iter().map(|check| check.evaluate(&context)).collect()
     }
 
-    /// Returns the world's state after the first `events` events of the step.
+    /// Returns the world's state after the step's first N events, where N is the `events` argument.
     pub fn after(&self, events: usize) -> World {
         let mut world = (*self.start).clone();
         self.events.iter().take(events).for_each(|event| world.apply(event));

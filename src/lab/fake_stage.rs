@@ -49,7 +49,8 @@ impl Fake {
         self.happen(who, serde_json::from_str(what).unwrap_or_else(|e| panic!("{what}: {e}")));
     }
 
-    /// Prepares the answer to a command, in its text form. Others are answered with null.
+    /// Prepares the answer to a command, which is given in its text form. Commands without a
+    /// prepared answer get null.
     pub fn answers(&self, command: &str, answer: Result<Value, String>) {
         self.inside().answers.insert(command.into(), answer);
     }

@@ -46,7 +46,8 @@ struct Inside {
 }
 
 impl Live {
-    /// Connects to the keeper at `socket`. Commands are attributed to `by` (`check` or `lab`).
+    /// Connects to the keeper at `socket`. The `by` argument (`check` or `lab`) is recorded as the
+    /// source of each command.
     ///
     /// # Errors
     /// Returns the connection error, or `TimedOut` if the keeper sends no snapshot.
@@ -90,8 +91,8 @@ impl Seen {
         self.news.notify_all();
     }
 
-    /// Waits until the condition holds, the keeper exits or `deadline` passes. Returns the
-    /// condition.
+    /// Waits until the condition holds, the keeper exits or `deadline` passes. Returns true if the
+    /// condition holds.
     fn wait(&self, deadline: Instant, so: impl Fn(&Inside) -> bool) -> bool {
         let left = deadline.saturating_duration_since(Instant::now());
         let wait =
@@ -156,8 +157,8 @@ impl Stage for Live {
     }
 }
 
-/// Runs `sh -c LINE` behind the prefix `inside`, without recording it as a student's command. Kills
-/// its process group when the time limit expires.
+/// Runs `sh -c LINE` with the command prefix given in `inside`, without recording the line as a
+/// student's command. Kills the shell's process group when the time limit expires.
 fn shell(inside: &[OsString], line: &str, limit: Duration) -> Result<Shelled, String> {
     let failed = |e: io::Error| tr!("lab-cannot-run", line = line, why = e);
     let (mut output, theirs) = io::pipe().map_err(failed)?;

@@ -108,8 +108,8 @@ impl Course {
         Ok(course)
     }
 
-    /// Loads the labs of `folder` or `TERRARIUM_LABS`, or else the built-in labs, with the
-    /// additional checks of [`lint`].
+    /// Loads labs with the additional checks of [`lint`]. The labs come from `folder` or from the
+    /// folder that `TERRARIUM_LABS` names. If neither is given, loads the built-in labs.
     pub fn lint(folder: Option<&Path>) -> Result<Self, Bad> {
         let named = || std::env::var_os("TERRARIUM_LABS").map(PathBuf::from);
         let source = folder
@@ -144,8 +144,9 @@ impl Lab {
         lint(&source, &id, &Arc::new(words(&source)?))
     }
 
-    /// Returns the version of the lab that has this `edition`, for judging work that was done with
-    /// it. An earlier version has no texts. Returns the current version if the edition is unknown.
+    /// Returns the version of the lab with this `edition` digest, for judging work that was done
+    /// with that version. An earlier version has no texts. Returns the current version if the
+    /// digest is unknown.
     pub fn at_edition(&self, edition: &str) -> &Self {
         let earlier = self.earlier.iter().find(|earlier| earlier.digest == edition);
         let parsed = earlier.filter(|_| edition != self.edition).and_then(|earlier| {

@@ -24,7 +24,8 @@ pub(super) fn has_action_solutions(file: &Value) -> bool {
         && (items().any(is_action_map) || items().all(|item| item.as_str().is_some_and(is_action)))
 }
 
-/// Returns true if a line is an action. `kill leader` is one, and `kill $pid` is a shell line.
+/// Returns true if a line is an action. For example, `kill leader` is an action, but `kill $pid` is
+/// a shell line.
 fn is_action(line: &str) -> bool {
     let is_machine = |word: &str| {
         let name = word.trim_end_matches(|c: char| c.is_ascii_digit());
@@ -35,8 +36,8 @@ fn is_action(line: &str) -> bool {
     line == "calm" || sample.parse::<Command>().is_ok_and(|it| each_machine(it, &check).is_ok())
 }
 
-/// Makes the answers at the start of a step's solution the expected answers of its questions.
-/// Later answers depend on the run, and are read from it.
+/// Uses the answers at the start of a step's solution as the expected answers of the step's
+/// questions. Answers later in the solution depend on the run, so they are read from the run.
 pub(super) fn adopt_answers(step: &mut Step) {
     for action in &step.solution {
         let Action::Answer(answers) = action else { break };
@@ -48,7 +49,8 @@ pub(super) fn adopt_answers(step: &mut Step) {
     }
 }
 
-/// Sets `fix`, `restart` and `volatile` from the wording, unless the lab declares any of them.
+/// Infers `fix`, `restart` and `volatile` from the wording of messages and commands, unless the lab
+/// declares any of the three.
 pub(super) fn infer_typed_fields(lab: &mut Lab) {
     let declares_any = |step: &Step| {
         step.volatile || step.mistakes.iter().any(|one| one.restart || one.fix.is_some())

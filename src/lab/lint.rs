@@ -94,7 +94,8 @@ pub fn odd_name(file: &Value, nodes: usize) -> Option<Odd> {
     let leaves = leaves("", "", file);
     let done = leaves.iter().filter(|leaf| [COMMANDS, LINES].concat().contains(&leaf.key));
     let lab = Names { nodes, done: done.map(|leaf| leaf.text).collect::<Vec<_>>().join("\n") };
-    // The keys under `vars`, and under `answer` in an older lab's `solve`, are the author's own.
+    // The author chooses the keys under `vars`, and those under `answer` in an older lab's `solve`,
+    // so these keys have no special meaning.
     let is_free =
         |leaf: &Leaf<'_>| leaf.above == "vars" || leaf.above == "answer" && leaf.key != "node";
     leaves.iter().filter(|leaf| !is_free(leaf)).find_map(|leaf| lab.odd(leaf))
@@ -109,7 +110,7 @@ fn lab_commands<'a>(key: &str, line: &'a str) -> Vec<&'a str> {
 /// The machines and paths that a lab provides.
 struct Names {
     nodes: usize,
-    /// The text of all its commands, which create its paths and containers.
+    /// The text of all the lab's commands, which create the lab's paths and containers.
     done: String,
 }
 
@@ -169,7 +170,8 @@ impl Names {
     }
 
     /// Returns true if the path always exists, or if its first two components appear in the lab's
-    /// commands. Trailing digits are ignored because of `mkdir /srv/disk{1,2}`.
+    /// commands. Trailing digits are ignored, because a command such as `mkdir /srv/disk{1,2}` does
+    /// not spell out the full names.
     fn makes(&self, place: &str) -> bool {
         let mut names = place.split(['/', '=']).filter(|name| !name.is_empty()).take(2).peekable();
         let plain = |name: &str| name.trim_end_matches(char::is_numeric).to_owned();

@@ -23,8 +23,9 @@ use super::text::tr;
 use crate::world::event::lived;
 use crate::world::{Event, What};
 
-/// Returns an error for the first word of a pattern that no event has at that position. Each path
-/// through the pattern is deserialized as an event, so serde supplies the valid names.
+/// Returns an error for the first name in a pattern that is not valid at that position in any
+/// event. Each path through the pattern is deserialized as an event, so serde supplies the valid
+/// names.
 fn unknown_word(pattern: &Value) -> Option<String> {
     leaf_paths(pattern).iter().find_map(|way| {
         let mut field = None;
@@ -160,7 +161,7 @@ pub struct Seen {
 #[derive(Debug, Clone, PartialEq, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Row {
-    /// Each in a later event than the one before.
+    /// Patterns that must match in order, each in a later event than the previous pattern.
     pub events: Vec<Pattern>,
     /// Patterns that match at any time. Use them for events from different processes, whose order
     /// in the journal is arbitrary.
@@ -185,7 +186,7 @@ impl Row {
         self.len() == 0
     }
 
-    /// Applies [`Pattern::resolved`] to each pattern. Returns `None` if a required one cannot
+    /// Applies [`Pattern::resolved`] to each pattern. Returns `None` if a required pattern cannot
     /// match.
     pub fn resolved(&self, words: &dyn Words) -> Option<Self> {
         let all = |patterns: &[Pattern]| {
@@ -236,8 +237,8 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Continues a match of `reached` patterns at event `from`. `last` is the last ordered event
-    /// matched.
+    /// Continues a partial match, starting at event number `from`. `reached` is the number of
+    /// patterns matched so far, and `last` is the last event that an ordered pattern matched.
     fn walk(&mut self, reached: usize, from: usize, last: usize, bound: &Bound) -> bool {
         if reached == self.row.len() {
             self.best.spoiled = self.is_spoiled(bound);

@@ -56,7 +56,7 @@ impl State {
     }
 
     /// Returns true if the program is demonstrating the step or has done so. The step's questions
-    /// are then not asked.
+    /// are not asked in these states.
     pub fn is_shown(self) -> bool {
         matches!(self, Self::BeingShown | Self::Shown)
     }
@@ -72,8 +72,8 @@ pub struct StepRecord {
     pub attempts: u32,
     /// How many hints were opened.
     pub hints: usize,
-    /// The indexes of the opened hints, in order. Empty in older records, where the first `hints`
-    /// were opened.
+    /// The indexes of the opened hints, in order. Older records leave this empty; in them, the
+    /// first N hints were opened, where N is the `hints` field.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub opened_hints: Vec<usize>,
     /// Whether the program demonstrated the step before the student passed it.
@@ -92,7 +92,7 @@ pub struct StepRecord {
     pub ran: BTreeMap<usize, String>,
     /// The sequence number and wall time of the world's last event when the step's setup finished.
     pub begun: Option<(u64, u64)>,
-    /// Set if the world was closed during the step; says what could not be restored.
+    /// If the world was closed during the step, a message that says what could not be restored.
     pub returned: Option<Message>,
     /// The machine that each selector (`leader`, `follower:2`) referred to when the step began.
     pub names: BTreeMap<String, String>,
@@ -103,8 +103,8 @@ pub struct StepRecord {
 }
 
 impl StepRecord {
-    /// Returns the record of the restarted step. It remembers the hints, demonstrations and
-    /// outcomes that the student has seen, and whether they had passed.
+    /// Returns the record for a restart of the step. The new record remembers the hints,
+    /// demonstrations and outcomes that the student has seen, and whether the student had passed.
     fn restarted(&self) -> Self {
         let passed_at = self.passed_at.filter(|_| self.state != State::Shown);
         let was_shown = self.was_shown || (self.state.is_shown() && passed_at.is_none());
@@ -127,7 +127,7 @@ pub struct Answered {
     /// The current choice.
     pub choice: String,
     /// Earlier choices, oldest first, that were replaced after the student acted or saw the
-    /// outcome. The first is the prediction, or empty if there was none.
+    /// outcome. The first item is the prediction, or an empty string if the student made none.
     #[serde(default)]
     pub before: Vec<String>,
 }
@@ -162,7 +162,8 @@ pub struct Progress {
     path: Option<PathBuf>,
 }
 
-/// Returns the folder that holds all progress. Without a home directory, the path does not exist.
+/// Returns the folder that holds all progress. If there is no home directory, returns a path that
+/// does not exist.
 pub fn folder() -> PathBuf {
     state_folder::folder().unwrap_or_else(|| "/nonexistent".into()).join("progress")
 }
@@ -261,8 +262,9 @@ impl Progress {
         self.save();
     }
 
-    /// Records an answer. The previous choice is kept if the outcome is already visible, or if it
-    /// was a prediction and the student has `acted` since.
+    /// Records an answer. The previous choice is added to the history if the outcome is already
+    /// visible, or if that choice was a prediction and the student has since run a command (`acted`
+    /// is true).
     pub fn answer(&mut self, step: &str, question: &str, choice: String, acted: bool) {
         self.note(step, |record| {
             let answered = record.answers.entry(question.into()).or_default();
@@ -281,7 +283,7 @@ impl Progress {
     }
 
     /// Restarts the lab as a new attempt and archives the old record. If the student has joined a
-    /// course since, the lab gets the new seed and no step counts as passed.
+    /// course since starting the lab, the lab gets the new seed and no step counts as passed.
     pub fn reset(&mut self) {
         if let Some(path) = &self.path {
             let archive = path.with_extension(format!("attempt-{}.json", self.record.attempt));
@@ -308,8 +310,9 @@ impl Progress {
 
     /// Saves the record of a step that the student restarted and passed again.
     ///
-    /// The report shows the redo, but the points still come from the first pass. If the first pass
-    /// left no evidence, as in format version 1, the redo becomes the step's evidence.
+    /// The report shows the second pass, but the points still come from the first pass. If the
+    /// first pass left no evidence, as in format version 1, the second pass becomes the step's
+    /// evidence.
     pub fn keep_repeat(&mut self, page: &impl Serialize) {
         let Some(folder) = self.folder() else { return };
         let save = || {
@@ -352,7 +355,8 @@ fn write(path: &Path, value: &impl Serialize) -> io::Result<()> {
     stored::write(path, value)
 }
 
-/// Renames a damaged file and returns the notice that says so. Returns `error` if that fails.
+/// Renames a damaged file and returns a notice for the student. Returns `error` if the file cannot
+/// be renamed.
 fn set_aside(error: FileError) -> Result<Notice, FileError> {
     let mut names = (1..).map(|n| error.path.with_extension(format!("damaged-{n}.json")));
     match names.find(|name| !name.exists()) {

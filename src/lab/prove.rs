@@ -36,8 +36,8 @@ pub struct Proof {
     pub took: Duration,
 }
 
-/// Tests a lab, or only the step `only`, and calls `said` after each case. Returns true if all
-/// cases passed.
+/// Tests a lab, or just the step named by the `only` argument. Calls the `said` callback after each
+/// case. Returns true if all cases passed.
 pub fn prove(
     lab: &Arc<Lab>,
     stage: &Arc<dyn Stage>,
@@ -186,8 +186,9 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Verifies that the step fails, for a reason other than its questions if it has other checks,
-    /// and that no prediction is resolved.
+    /// Verifies that the step fails before any work is done, and that no prediction is resolved
+    /// yet. If the step has checks other than those of its questions, one of these checks must
+    /// fail.
     fn untouched(&self, context: &Context) -> Result<(), String> {
         let context = context.now();
         if let Some(early) = self
@@ -253,8 +254,8 @@ impl Run<'_> {
     }
 }
 
-/// How long to wait for events. They arrive slightly after their cause, which only a program is
-/// fast enough to notice.
+/// How long to wait for events. An event arrives slightly after its cause. A student would not
+/// notice the delay, but a test is fast enough to be affected.
 const EVENT_DELAY: Duration = Duration::from_secs(20);
 
 /// Retries `attempt` after each event until it succeeds, for at most [`EVENT_DELAY`].

@@ -14,8 +14,9 @@ use crate::volume::VolumeEvent;
 use crate::world::What;
 use crate::world::world_state::State;
 
-/// Returns `lab.yaml` and its texts for a step that began with `context` and ran `lines`. Returns
-/// `None` if the commands changed nothing that a check can see.
+/// Returns `lab.yaml` and its texts for a recorded step. `context` is the state at the start of the
+/// step, and `lines` has the commands that were run. Returns `None` if the commands changed nothing
+/// that a check can detect.
 pub fn draft(context: &Context, nodes: usize, lines: &[String]) -> Option<[String; 2]> {
     let context = context.now();
     let holds = |check: &String| {

@@ -11,8 +11,8 @@ use super::text::{shell_quote, tr};
 const LIMIT: Duration = Duration::from_secs(60);
 
 /// Starts the servers and deletes every volume and its bricks. server4 exists only if the student
-/// has used it, and is removed again. Bricks can be in any directory, so they are found by the
-/// attribute that marks them.
+/// has used it, and this script removes it. Bricks can be in any directory, so the script finds
+/// them by the attribute that marks a brick.
 const DELETE_VOLUMES: &str = r#"
 lab start server1 server2 server3
 fourth=/run/terrarium/world/servers/server4; [ ! -e $fourth ] || lab start server4

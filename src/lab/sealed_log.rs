@@ -104,8 +104,8 @@ pub fn seal(book: &str, value: &impl Serialize) -> io::Result<String> {
     Ok(format!("{begin}{} {hash} {json}\n", digest(&[last_seal(book).as_bytes(), hash.as_bytes()])))
 }
 
-/// Returns the JSON of each line, as an error if the line's hashes do not match. A broken line does
-/// not invalidate the lines after it.
+/// Returns the JSON of each line: in `Ok` if the line's hashes match, and in `Err` if they do not.
+/// A broken line does not invalidate the lines after it.
 pub fn read(text: &str) -> Vec<Result<&str, &str>> {
     let (mut before, mut lines) = ("", Vec::new());
     for line in text.lines() {

@@ -98,7 +98,7 @@ const KINDS: [&str; 5] = ["leader", "follower", "candidate", "down", "node"];
 /// Examples of selectors, for error messages.
 pub const SELECTORS: &str = "leader, was:leader, follower, follower:2, candidate, down, node:1";
 
-/// Returns every selector that matches a node in this world, with that node.
+/// Returns a map from each selector that matches a node in this world to that node.
 pub fn names(world: &World) -> BTreeMap<String, String> {
     let of = |kind: &'static str| {
         let numbered = machines(world, kind).into_iter().enumerate();

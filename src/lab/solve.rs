@@ -22,8 +22,10 @@ const TURN: Duration = Duration::from_secs(90);
 const ELECTED: Duration = Duration::from_secs(10);
 
 /// Brings the world to the start of a step, at the given speed. The setup is skipped if the step's
-/// `ready` checks pass. With `again`, the setup always runs, and mounts and containers created
-/// since that state of the world are removed first.
+/// `ready` checks pass.
+///
+/// When a step is restarted, the `again` argument has an earlier state of the world. Mounts and
+/// containers created since that state are then removed, and the setup always runs.
 pub fn prepare(
     lab: &Lab,
     step: &Step,
@@ -90,8 +92,8 @@ pub fn awaits(step: &Step, typed: &BTreeSet<usize>, context: &Context) -> bool {
 }
 
 /// Restores the nodes' roles after the world was reopened, by letting the previous leader start an
-/// election first. Returns false if the roles cannot be restored: there was a stale leader, or the
-/// clocks were frozen or messages held while a node had a role.
+/// election first. Returns false if the roles cannot be restored. That happens if there was a stale
+/// leader, or if a node had a role while the clocks were frozen or messages were held.
 pub fn restore(context: &Context) -> bool {
     let (mut world, mut left) = ((*context.start).clone(), None);
     for event in &context.events {
@@ -124,8 +126,8 @@ pub fn restore(context: &Context) -> bool {
     }
 }
 
-/// Removes the mounts and containers created since `before`. A setup only knows about the ones that
-/// its own step uses.
+/// Removes the mounts and containers that were created since the state `before`. A step's setup
+/// cannot do this, because it knows only the mounts and containers that the step uses.
 fn clear_new(before: &World, context: &Context) {
     let (had, has) = (&before.container.containers, &context.world.container.containers);
     let containers = || has.keys().filter(|name| !had.contains_key(*name));
@@ -147,7 +149,8 @@ fn clear_new(before: &World, context: &Context) {
     });
 }
 
-/// Runs a step's solution and waits for its postconditions. Calls `typed` after each command.
+/// Runs a step's solution and waits for its postconditions. Calls the `typed` callback after each
+/// command.
 pub fn solve(step: &Step, context: &Context, typed: &mut dyn FnMut()) -> Result<(), String> {
     type_all(&step.lines, context, typed)?;
     act_all(&step.solution, context)?;
@@ -215,8 +218,8 @@ pub fn type_all(
     Ok(())
 }
 
-/// Runs a line in the directory `before`. Returns the new working directory, the exit status and
-/// the output.
+/// Runs a line in the directory given by the `before` argument. Returns the new working directory,
+/// the exit status and the output.
 fn typed_line(
     context: &Context,
     before: &str,

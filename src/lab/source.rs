@@ -25,9 +25,9 @@ fn place(line: usize, column: usize) -> String {
 pub struct Bad {
     /// The path of the file.
     pub file: String,
-    /// The line, from 1; 0 if the file as a whole is meant.
+    /// The line number, counted from 1, or 0 if the error concerns the whole file.
     pub line: usize,
-    /// The column, from 1; 0 if the line as a whole is meant.
+    /// The column number, counted from 1, or 0 if the error concerns the whole line.
     pub column: usize,
     /// What is wrong and what was expected.
     pub what: String,
@@ -168,8 +168,8 @@ pub(super) struct Origin {
 
 impl Origin {
     /// Converts a parser error and adds advice. An unterminated key, bracket or quote is reported
-    /// where it starts. An error at the start of a line is about indentation; later in the line it
-    /// usually means that a text needs quotes.
+    /// where it starts. An error at the start of a line is about indentation. An error later in the
+    /// line usually means that a text needs quotes.
     fn bad_yaml(&self, error: &serde_yaml::Error) -> Bad {
         let mut at = error.location().map_or((0, 0), |at| (at.line(), at.column()));
         let said = error.to_string();
@@ -215,7 +215,8 @@ impl Origin {
         Bad { file: self.file.clone(), line, column, what: format!("{what}{meant}") }
     }
 
-    /// Locates an invalid word: its first whole-word occurrence after the line that names its step.
+    /// Locates an invalid word in the file. Uses the first whole-word occurrence after the line
+    /// that names the step containing the word.
     pub fn bad(&self, Odd { step, word: text, what }: Odd) -> Bad {
         let lines = || self.text.lines().enumerate();
         let names_step =

@@ -1,12 +1,14 @@
 //! The commands that a step lists for the student, and the checklist that tracks them.
 //!
 //! The screen displays the commands under `do`, and `terrarium lab test` runs the same ones, so
-//! every displayed command has been tested. Selectors in them refer to the start of the step.
-//! Commands under `solve` are the exercise, and appear only when the student asks for the solution.
+//! every displayed command has been tested. A selector such as `{leader}` in a command means the
+//! node that had that role when the step began. The student has to work out the commands under
+//! `solve`, which appear only when the student asks for the solution.
 //!
-//! The checklist only guides the student: a step is passed by its `checks` alone. A command with a
-//! `done` postcondition is ticked while that condition holds, whatever was typed. Other commands
-//! are ticked when they are typed (see `matching`).
+//! The checklist only guides the student: the step's `checks` alone decide whether the step is
+//! passed. A command that has a postcondition (its `done` key) is ticked while that condition
+//! holds, whatever the student typed. A command without a postcondition is ticked when the student
+//! types it (see the `matching` module).
 
 mod matching;
 
@@ -25,17 +27,18 @@ use crate::world::{Event, What};
 pub struct ToType {
     /// The command line, with placeholders.
     pub line: String,
-    /// Its purpose, and what to wait for before typing it.
+    /// The command's purpose, and what to wait for before typing it.
     pub about: Text,
-    /// The condition that must hold before it is offered.
+    /// The condition that must hold before the command is offered.
     pub after: Option<Check>,
-    /// Its postcondition. The command counts as done while this holds, whatever was typed.
+    /// The postcondition. The command counts as done while this check passes, whatever the student
+    /// typed.
     pub done: Option<Check>,
-    /// Whether it is read-only, so that no check depends on it.
+    /// Whether the command is read-only. No check depends on a read-only command.
     pub looks: bool,
-    /// Whether it is expected to fail.
+    /// Whether the command is expected to fail.
     pub fails: bool,
-    /// Whether the student has to work it out.
+    /// Whether the student has to work out the command, which is then listed under `solve`.
     pub exercise: bool,
 }
 
@@ -45,8 +48,8 @@ impl<'de> Deserialize<'de> for ToType {
     }
 }
 
-/// Reads a plain line, or `{type: LINE, after: CHECK, done: CHECK, fails: true}`. A read-only
-/// command has `look` instead of `type`.
+/// Deserializes a command from a plain string or from a map such as `{type: LINE, after: CHECK,
+/// done: CHECK, fails: true}`. A read-only command has the key `look` instead of `type`.
 struct Written;
 
 impl<'de> de::Visitor<'de> for Written {
@@ -94,7 +97,7 @@ impl<'de> de::Visitor<'de> for Written {
 }
 
 impl ToType {
-    /// Returns true if its `after` condition holds.
+    /// Returns true if the command has no `after` condition, or if that condition holds.
     pub fn is_due(&self, context: &Context) -> bool {
         self.after.as_ref().is_none_or(|after| after.evaluate(context).passed)
     }
@@ -105,24 +108,26 @@ impl ToType {
     }
 }
 
-/// A command that the student ran, compared with each listed command.
+/// A command that the student ran, and the result of comparing it with each listed command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Attempt {
     pub line: String,
-    /// The number of the event that recorded it.
+    /// The sequence number of the event that recorded the command.
     pub seq: u64,
-    /// The wall time at which it started.
+    /// The wall time at which the command started.
     pub began: u64,
-    /// Whether it exited with an error.
+    /// Whether the command exited with an error.
     pub failed: bool,
-    /// For each listed command that it equals, whether it ended as expected.
+    /// One item per listed command: `None` if the student ran a different command, and otherwise
+    /// whether the command ran in the expected directory and succeeded or failed as expected.
     pub exact: Vec<Option<bool>>,
-    /// For each listed command, whether it is an acceptable substitute.
+    /// One item per listed command: whether the student's command is an acceptable substitute.
     pub equivalent: Vec<bool>,
 }
 
 impl Attempt {
-    /// Compares an event with the listed commands. Returns `None` if it is not a student's command.
+    /// Compares the command in an event with the listed commands. Returns `None` if the event does
+    /// not record a command that the student ran.
     pub fn of(event: &Event, lines: &[ToType], context: &Context) -> Option<Self> {
         let (line, failed) = match &event.what {
             What::Typed { line, status, .. } => (line.clone(), *status != 0),
@@ -145,8 +150,11 @@ impl Attempt {
     }
 }
 
-/// Evaluates each command's postcondition; that of `cd` is the working directory. Conditions that
-/// query the world are evaluated only if `thorough`. `None` means that nothing was evaluated.
+/// Evaluates each command's postcondition. For a `cd` command, the postcondition is that the shell
+/// is in the target directory.
+///
+/// Conditions that query the running world are evaluated only if `thorough` is true. An item of the
+/// result is `None` if the command has no postcondition or its postcondition was skipped.
 pub(crate) fn postconditions(
     lines: &[ToType],
     context: &Context,
@@ -159,9 +167,14 @@ pub(crate) fn postconditions(
     lines.iter().map(evaluate).collect()
 }
 
-/// Updates the checklist `done` from the `observed` postconditions. The default postcondition of
-/// the last command that is not read-only is `holds`. A true postcondition also ticks the earlier
-/// commands that have none. `facts` remembers the last known value of each postcondition.
+/// Updates the checklist from the postcondition values in `observed`.
+///
+/// * `done` is the checklist: the indices of the ticked commands.
+/// * `holds` says whether the step's work is done. This value is the default postcondition of the
+///   last command that is not read-only.
+/// * `facts` stores the last known value of each postcondition between calls.
+///
+/// When a postcondition is true, earlier commands that have no postcondition are ticked too.
 pub(crate) fn apply_postconditions(
     lines: &[ToType],
     holds: bool,
@@ -177,9 +190,11 @@ pub(crate) fn apply_postconditions(
             Some(_) => observed[i].or(facts[i]),
             None => observed[i].or((last == Some(i)).then_some(holds)),
         };
-        // A read-only command is never unticked: the student may have looked in another way.
+        // A read-only command is never unticked, because the student may have seen the same
+        // information in another way.
         let now = now.filter(|now| *now || !line.looks);
-        // A command that demonstrates a failure cannot be repeated once the cause is repaired.
+        // A later postcondition does not tick a read-only command, unless that command is expected
+        // to fail: the failure cannot be reproduced once its cause has been repaired.
         if now.unwrap_or(later_is_done && (!line.looks || line.fails)) {
             done.insert(i);
         } else if now.is_some() && (line.done.is_some() || facts[i] == Some(true)) {
@@ -190,11 +205,14 @@ pub(crate) fn apply_postconditions(
     }
 }
 
-/// Ticks the commands without a postcondition that an attempt has carried out. A command counts only
-/// if it is `due` and no earlier postcondition is known to be false.
+/// Ticks the listed commands that match the student's `attempt`, by adding them to the checklist
+/// `done`. A command is ticked only if its item in `due` is true and no earlier postcondition is
+/// known to be false. Commands with a postcondition are normally ticked by `apply_postconditions`
+/// instead.
 ///
-/// If nothing was ticked, the command that failed or had no effect is added to `failed`. A failed
-/// command that was `offered` as a fix is added twice, so that it is not offered again.
+/// If nothing was ticked, the listed command that failed or had no effect is added to the `failed`
+/// list. `offered` is the index of the command that was offered as the fix for a mistake. If that
+/// command failed, it is added twice, because a command that failed twice is not offered again.
 pub(crate) fn apply_attempt(
     lines: &[ToType],
     (due, facts, offered): (&[bool], &[Option<bool>], Option<usize>),
@@ -203,7 +221,8 @@ pub(crate) fn apply_attempt(
     failed: &mut Vec<usize>,
 ) {
     let open: Vec<usize> = (0..lines.len()).filter(|i| due[*i] && !done.contains(i)).collect();
-    // A `cd` does not block later commands: each attempt carries its own working directory.
+    // An unticked `cd` does not block later commands, because each attempt records the directory in
+    // which it ran.
     let is_known =
         |i: usize| facts.get(i).is_some_and(Option::is_some) && lines[i].leads_to().is_none();
     let before = done.len();
@@ -217,7 +236,8 @@ pub(crate) fn apply_attempt(
     if done.len() > before {
         return;
     }
-    // `lab deliver` and `lab drop` handle one message each, so repeating them is progress.
+    // `lab deliver` and `lab drop` handle one message each, so they make progress even if the
+    // postcondition is still false.
     let is_repeatable =
         |line: &str| line.starts_with("lab deliver") || line.starts_with("lab drop");
     let had_no_effect = |i: &usize| {
@@ -229,9 +249,11 @@ pub(crate) fn apply_attempt(
     failed.extend(wrong.or_else(|| open.iter().copied().find(had_no_effect)));
 }
 
-/// Evaluates the commands' postconditions and updates the checklist `done`. `holds` says whether
-/// the step's work is done. Conditions that query the world are evaluated only if the student has
-/// `acted`; `facts` remembers their last values.
+/// Evaluates the commands' postconditions and updates `done`, the set of ticked commands.
+///
+/// The `holds` argument says whether the step's work is done. The `acted` argument says whether the
+/// student has just acted; conditions that query the running world are evaluated only if it is
+/// true. `facts` stores the last known value of each postcondition between calls.
 pub fn judge(
     lines: &[ToType],
     (holds, acted): (bool, bool),
@@ -242,8 +264,12 @@ pub fn judge(
     apply_postconditions(lines, holds, &postconditions(lines, context, acted), facts, done);
 }
 
-/// Updates the checklist `done` from the commands in the events `heard`. Commands that failed or had
-/// no effect are added to `failed`, twice if they were `offered` as a fix.
+/// Looks for the student's commands in `heard`, a list of new events, and updates `done`, the set
+/// of ticked commands.
+///
+/// Commands that failed or had no effect are added to the `failed` list. `offered` is the command
+/// line that was offered as the fix for a mistake. If that command failed, it is added twice, so
+/// that it is not offered again.
 pub fn tick(
     lines: &[ToType],
     (due, facts, offered): (&[bool], &[Option<bool>], Option<&str>),

@@ -31,8 +31,8 @@ pub struct Range {
 /// One student's values, by variable name.
 pub type Vars = BTreeMap<String, String>;
 
-/// Picks a value for each variable. The same seed, lab and name give the same value; the order of declaration does not
-/// matter.
+/// Picks a value for each variable. The same seed, lab and variable name always give the same
+/// value, whatever the order in which the variables are declared.
 pub fn pick(choices: &BTreeMap<String, Choice>, lab: &str, seed: u64) -> Vars {
     choices
         .iter()

@@ -3,9 +3,11 @@
 //! The student types the displayed commands or accepts them with Tab, and answers with a digit.
 //! They also make common detours: checking too early, starting with the second command, answering
 //! wrongly or late, resizing the terminal, and leaving in the middle of each step (with `Esc q` or
-//! by killing the program). Right work must always be accepted, wrong work never, and there must
-//! always be something to do. The right answers come from the lab, and the node names in them from
-//! the progress file.
+//! by killing the program).
+//!
+//! The screen must always accept correct work, never accept incorrect work, and always offer
+//! something to do. The right answers come from the lab, and the node names in those answers come
+//! from the progress file.
 
 mod glass;
 
@@ -29,7 +31,8 @@ const PATIENCE: Duration = Duration::from_secs(120);
 /// A key that has had no effect for this long is assumed to be lost.
 const MISSED: Duration = Duration::from_secs(10);
 
-/// The test fails after this many actions in one step, because the screen is leading in a circle.
+/// The test fails after this many actions in one step, because the screen's suggestions must then
+/// be looping.
 const MAX_ACTIONS: u32 = 100;
 
 /// The simulated student.
@@ -48,7 +51,7 @@ pub struct Person {
 #[derive(Debug, Clone, PartialEq)]
 enum Sees {
     Nothing,
-    /// Answer this question. The flag is true if a command is offered as well.
+    /// Answer the question with this index. The flag is true if a command is offered as well.
     Question(usize, bool),
     Command(String),
     Check,
@@ -81,7 +84,7 @@ impl Person {
         Ok(person)
     }
 
-    /// Does the lab, up to the step `last`.
+    /// Works through the lab, up to and including the step that `last` names.
     pub fn run(&mut self, last: Option<&str>, said: &mut dyn FnMut(Proof)) -> bool {
         let (lab, mut good) = (self.lab.clone(), true);
         for (at, step) in lab.steps.iter().enumerate() {
@@ -123,7 +126,8 @@ impl Person {
         self.is_message(self.glass.offer(), id)
     }
 
-    /// Returns true if the prompt's text is this message. After a long prompt, it is truncated.
+    /// Returns true if the text shown in the prompt is the message `id`. The text may be truncated
+    /// if the shell's prompt is long.
     fn is_message(&self, shown: Option<String>, id: &str) -> bool {
         let message = self.texts.get(id);
         shown.is_some_and(|shown| match shown.split_once('⋅') {
@@ -198,7 +202,8 @@ impl Person {
         let waits = |question: &QuestionLine| {
             hears && matches!(question.outcome, Outcome::Open | Outcome::Otherwise(_))
         };
-        // Questions can have identical options, which then belong to the last one above them.
+        // Several questions can have identical options. The displayed options belong to the last
+        // question above them.
         match (
             questions.iter().rposition(|question| waits(question) && self.glass.asks(question)),
             offer,
@@ -223,7 +228,8 @@ impl Person {
         let (mut looked, mut left, mut written) =
             (false, false, step.lines.iter().all(|line| !line.exercise));
         let (mut answered, mut actions) = (BTreeMap::<usize, bool>::new(), 0);
-        // After working out of order, commands may fail, but the screen must still offer a way on.
+        // If the student works out of order, commands may fail, but the screen must still offer a
+        // way to continue.
         let (mut hurries, mut strict) = (way % 4 == 1 && step.lines.len() > 1, true);
         loop {
             // A frame may be half drawn, so act only on a state that is seen twice.
@@ -325,7 +331,8 @@ impl Person {
                 .get(&id)
                 .is_some_and(|answer| answer.choice == choice)
         };
-        // If another question appeared in between, it received the digit. The caller retries.
+        // If another question appeared in the meantime, that question received the digit. The
+        // caller then retries.
         let since = Instant::now();
         let mut is_taken = false;
         self.wait(|person| {
@@ -370,7 +377,7 @@ impl Person {
         Ok(())
     }
 
-    /// Types the commands that are the exercise.
+    /// Types the commands that a student would have to work out.
     fn write(&mut self, at: usize, step: &Step) -> Result<(), String> {
         let kept = self.kept(at);
         for to_type in step.lines.iter().filter(|line| line.exercise) {

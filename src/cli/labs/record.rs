@@ -32,7 +32,7 @@ pub fn record(folder: &Path, nodes: usize) -> Result<(), String> {
     std::fs::write("/tmp/record.bashrc", START).map_err(said)?;
     Command::new("bash").args(["--rcfile", "/tmp/record.bashrc", "-i"]).status().map_err(said)?;
     if nodes > 0 {
-        // This times out if the author left only a minority running.
+        // This wait times out if the author left only a minority of the nodes running.
         let _ = wait(
             &context,
             &serde_yaml::from_str("one_leader: {}").map_err(|e| e.to_string())?,
@@ -49,8 +49,8 @@ pub fn record(folder: &Path, nodes: usize) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the commands that succeeded. The log starts with an old history entry, and an empty line
-/// repeats the previous entry.
+/// Returns the commands that succeeded. Skips the first log entry, which comes from old shell
+/// history, and the duplicate entry that is logged when the author enters an empty line.
 fn typed(notes: &str) -> Vec<String> {
     let notes = notes.split_terminator('\0').map(|note| {
         let (status, rest) = note.split_once(' ').unwrap_or_default();

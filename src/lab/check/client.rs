@@ -13,7 +13,7 @@ use crate::world::Command;
 const SILENCE: Duration = Duration::from_secs(5);
 
 /// `client: {node: leader, words: GET x, is: 5}`: the request gets this reply. With `fails: true`,
-/// it gets an error or times out.
+/// the request must get an error or time out.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Client {
@@ -34,7 +34,8 @@ impl Evaluate for Client {
         let request = context.fill(&self.words);
         let Some(node) = context.word(&self.node) else {
             let mut result = CheckResult::new("client", false, "nobody");
-            // There is no node to name in a command that the student could try.
+            // The selector matches no node, so use messages that do not suggest a command with a
+            // node's name in it.
             (result.hoped.key, result.look.key) =
                 ("client.hoped_nobody".into(), "client.look_nobody".into());
             return result.with("request", request);

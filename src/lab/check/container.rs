@@ -9,7 +9,7 @@ use crate::lab::pattern::{Bound, unify};
 use crate::lab::text::shell_quote;
 
 /// `container: {name: web, is: running, config: {lxc.uts.name: web}}`: all the given conditions
-/// hold. Without conditions, the container exists.
+/// hold. If no conditions are given, the container only has to exist.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Container {
@@ -41,7 +41,7 @@ impl Evaluate for Container {
         };
         let passed = match self.is {
             Some(wanted) => wanted == state,
-            // A container that was configured by hand is not known until it has started.
+            // The world does not know about a hand-configured container until it has started.
             None => state != Is::Absent || !self.config.is_empty(),
         };
         let result = if passed && !self.config.is_empty() {
@@ -58,7 +58,8 @@ impl Evaluate for Container {
 }
 
 impl Container {
-    /// Reports the first key that has the wrong value, or else the last key.
+    /// Reports the first key that has the wrong value. If all values are right, reports the last
+    /// key.
     fn check_config(&self, name: &str, context: &Context) -> CheckResult {
         let path = shell_quote(&format!("/var/lib/lxc/{name}/config"));
         let file = context.shell(&format!("cat {path}")).ok().filter(|read| read.status == 0);
@@ -81,8 +82,9 @@ impl Container {
     }
 }
 
-/// Returns the effective values of a key: all of them for `lxc.mount.entry`, otherwise the last.
-/// Older spellings of keys are accepted, and spaces and trailing slashes are normalised.
+/// Returns the effective values of a key: every value for `lxc.mount.entry`, and only the last
+/// value for other keys. Older spellings of keys are accepted, and spaces and trailing slashes are
+/// normalised.
 fn values(config: &str, key: &str) -> Vec<String> {
     let is_key = |written: &str| match written {
         "lxc.rootfs" => key == "lxc.rootfs.path",

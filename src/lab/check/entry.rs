@@ -15,7 +15,7 @@ use crate::world::raft::Node;
 pub struct Committed {
     /// The entry's text.
     pub entry: String,
-    /// The nodes that must know it. By default, any majority.
+    /// The nodes that must know that the entry is committed. By default, any majority.
     #[serde(default)]
     pub on: Vec<String>,
 }
@@ -27,7 +27,7 @@ pub struct Committed {
 pub struct NotCommitted {
     /// The entry's text.
     pub entry: String,
-    /// The number of logs that must contain it. The default is 1.
+    /// The number of logs that must contain the entry. The default is 1.
     #[serde(default = "one")]
     pub held_by: usize,
     /// Whether only the logs of live nodes count towards `held_by`.
@@ -56,7 +56,7 @@ fn index(node: &Node, entry: &str) -> Option<u64> {
     node.log.iter().rev().find(|e| fits(&e.text)).map(|e| e.index)
 }
 
-/// Returns the names of the nodes that satisfy `holds`.
+/// Returns the names of the nodes for which the predicate `holds` returns true.
 fn who(context: &Context, holds: impl Fn(&Node) -> bool) -> Vec<String> {
     context
         .world

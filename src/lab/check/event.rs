@@ -11,9 +11,11 @@ use super::{CheckResult, Context, Evaluate};
 use crate::lab::pattern::Row;
 use crate::world::Event;
 
-/// `seen: [A, B]`: an event matches A, and a later one matches B. The long form, `seen: {events:
-/// [A, B], also: [C], never: [D]}`, also requires an event that matches C and none that matches D,
-/// with the same `$names`. See [`crate::lab::pattern`].
+/// `seen: [A, B]`: an event matches A, and a later event matches B.
+///
+/// The long form is `seen: {events: [A, B], also: [C], never: [D]}`. It also requires that some
+/// event matches C and that no event matches D. A `$name` has the same value in all the patterns.
+/// See [`crate::lab::pattern`].
 #[derive(Debug, Clone, PartialEq)]
 pub struct Seen(pub Row);
 
@@ -66,7 +68,8 @@ impl Evaluate for Seen {
     }
 }
 
-/// Adds the event's fields to the result, and prefers a message for its kind (`seen.raft_state`).
+/// Adds the event's fields to the result, and selects the message for that kind of event (such as
+/// `seen.raft_state`) if there is one.
 fn with_event(mut result: CheckResult, event: &Event) -> CheckResult {
     let what = serde_json::to_value(&event.what).unwrap_or_default();
     let inside = |value: &Value| {

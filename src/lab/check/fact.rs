@@ -26,8 +26,8 @@ pub enum Fact {
     Role(RoleOf),
     /// `{copies: SET x 5}`: the number of logs that contain the entry.
     Copies(String),
-    /// `{copies_at_commit: SET x 5}`: the number of copies that the leader knew of when it
-    /// committed the entry.
+    /// `{copies_at_commit: SET x 5}`: the number of copies of the entry that the leader knew of
+    /// when it committed the entry.
     CopiesAtCommit(String),
     /// `{client: {node: leader, words: GET x}}`: the reply to a request.
     Client(Request),
@@ -150,7 +150,8 @@ fn copies(context: &Context, entry: &str) -> usize {
     context.world.raft.nodes.iter().filter(has_entry).count()
 }
 
-/// Counts the leader and the followers whose match index had reached the entry at its commit.
+/// Counts the nodes that were known to have the entry when the leader committed it: the leader, and
+/// each follower whose match index had reached the entry.
 fn copies_at_commit(context: &Context, entry: &str) -> Option<usize> {
     let mut cluster = context.start.raft.clone();
     context.events.iter().find_map(|event| {

@@ -11,16 +11,16 @@ use super::{CheckResult, Context, Evaluate};
 pub struct File {
     /// Its absolute path.
     pub path: String,
-    /// The server on which to read it. By default, the one with the student's shell.
+    /// The server on which to read the file. By default, the server that runs the student's shell.
     #[serde(default)]
     pub on: Option<String>,
-    /// It contains this text.
+    /// The file must contain this text.
     #[serde(default)]
     pub contains: Option<String>,
-    /// It equals this text, ignoring trailing whitespace.
+    /// The file must equal this text, ignoring trailing whitespace.
     #[serde(default)]
     pub equal: Option<String>,
-    /// It must not exist.
+    /// Whether the file must be absent.
     #[serde(default)]
     pub absent: bool,
 }
@@ -30,7 +30,7 @@ impl Evaluate for File {
         let path = context.fill(&self.path);
         let quoted = format!("'{}'", path.replace('\'', r"'\''"));
         // An unreachable file must not count as absent. Stored evidence is looked up by this exact
-        // line, so changing it would invalidate existing submissions.
+        // shell line, so changing the line would invalidate existing submissions.
         let there = format!(
             "case $(LC_ALL=C ls -d -- {quoted} 2>&1) in *': No such file'*|*': Not a dir'*) exit 44;; esac; cat -- {quoted}"
         );

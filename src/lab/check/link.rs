@@ -38,7 +38,7 @@ impl Evaluate for Link {
         let (from, to) = (context.name(&self.from), context.name(&self.to));
         let rule = context.world.links.rule(&from, &to);
         let passed = match self.is {
-            // A selector that matches no node has no link.
+            // If a selector matches no node, there is no link, so the link cannot be clear.
             Is::Clear => {
                 rule.is_clear()
                     && [&self.from, &self.to].iter().all(|word| context.word(word).is_some())

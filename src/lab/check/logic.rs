@@ -9,7 +9,8 @@ use super::{Check, CheckResult, Context, Evaluate, Needs};
 #[serde(transparent)]
 pub struct All(pub Vec<Check>);
 
-/// `any: [A, B]`: at least one check passes. Reports the first one that passes, or else the first.
+/// `any: [A, B]`: at least one check passes. Reports the first check that passes. If none passes,
+/// reports the first check.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(transparent)]
 pub struct Any(pub Vec<Check>);

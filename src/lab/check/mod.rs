@@ -172,7 +172,8 @@ impl Context {
         self.scene().find(&self.fill(word)).ok()
     }
 
-    /// Returns the node that `word` selects, or else the word itself, for use in a message.
+    /// Returns the node that `word` selects, for use in a message. If no node matches, returns the
+    /// word itself.
     pub fn name(&self, word: &str) -> String {
         self.word(word).unwrap_or_else(|| word.into())
     }
@@ -270,8 +271,9 @@ pub struct Needs {
 pub struct Check {
     /// The condition.
     pub kind: Kind,
-    /// The key of a step's message that replaces the default description. The optional messages
-    /// `KEY-saw` and `KEY-look` replace the text for a failure and the suggestion where to look.
+    /// The key of a message in the step's `says` that replaces the default description. The
+    /// optional message `KEY-saw` replaces the description of a failure, and `KEY-look` replaces
+    /// the advice on where to look.
     pub named: Option<String>,
 }
 
@@ -363,10 +365,10 @@ macro_rules! kinds {
         }
 
         impl Kind {
-            /// Their names in YAML.
+            /// The names of all the kinds in YAML.
             pub const NAMES: &'static [&'static str] = &[$($name),*];
 
-            /// Returns its name in YAML.
+            /// Returns the name of this kind in YAML.
             pub fn name(&self) -> &'static str {
                 match self { $(Self::$variant(_) => $name,)* }
             }

@@ -17,7 +17,8 @@ pub struct Mount {
     pub kind: Option<String>,
     /// The name of the GlusterFS volume.
     pub volume: Option<String>,
-    /// The container whose mount table is read. By default, that of the student's shell.
+    /// The container whose mount table is read. By default, the check reads the mount table of the
+    /// student's shell.
     #[serde(rename = "in")]
     pub container: Option<String>,
 }
@@ -29,7 +30,8 @@ impl Evaluate for Mount {
         let attach = self.container.as_ref().map_or_else(String::new, |name| {
             format!("lxc-attach -n {} -- ", shell_quote(&context.fill(name)))
         });
-        // The output is stored in submissions, so leave out the other mounts: they name host paths.
+        // The output is stored in submissions, so leave out the other mounts, which reveal host
+        // paths.
         let line = format!("{attach}grep -F {} /proc/mounts", shell_quote(&format!(" {field} ")));
         let result = match context.shell(&line) {
             Err(why) => CheckResult::new("mount", false, "unreadable").with("why", why),

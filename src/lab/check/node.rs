@@ -17,7 +17,8 @@ pub struct Node {
     /// Its exact term.
     #[serde(default)]
     pub term: Option<u64>,
-    /// Its term is higher than that of this node. `was:NODE` means the term when the step began.
+    /// The node's term must be higher than the term of the node named here. `was:NODE` means the
+    /// term that NODE had when the step began.
     #[serde(default)]
     pub term_above: Option<String>,
 }

@@ -1,9 +1,9 @@
 //! Prediction questions.
 //!
 //! A question is resolved when its `after` condition holds or, by default, when the step's work is
-//! done. Until then, no answer is right or wrong. The right answer is read from the student's own
-//! run with `answer`. If no run can show it, `is` gives it. A resolved question keeps its answer
-//! and evidence when the world changes later.
+//! done. Until then, no answer is right or wrong. The `answer` field says how to read the right
+//! answer from the student's own run. If a run cannot show the answer, the `is` field states it. A
+//! resolved question keeps its answer and evidence when the world changes later.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +27,7 @@ pub struct Question {
     /// The explanation of the right answer, in Markdown. Shown once the question is resolved.
     #[serde(skip)]
     pub because: Text,
-    /// The response to a wrong answer, in Markdown. It must not reveal the right one.
+    /// The response to a wrong answer, in Markdown. It must not reveal the right answer.
     #[serde(skip)]
     pub against: Text,
     /// The expected answer, which `terrarium lab test` gives. Empty if it depends on the run.
@@ -35,11 +35,11 @@ pub struct Question {
     pub is: String,
     /// What must have happened before the answer can be known.
     pub after: Option<Check>,
-    /// How to read the answer from the student's run. By default, `is` is the answer.
+    /// How to read the answer from the student's run. By default, the answer is the `is` field.
     #[serde(default, with = "serde_yaml::with::singleton_map")]
     pub answer: Option<Fact>,
-    /// The numbers, from 1, of the step's hints that are only about this question. They are skipped
-    /// once the student has answered it.
+    /// The numbers (counted from 1) of the step's hints that are only about this question. These
+    /// hints are skipped once the student has answered the question.
     #[serde(default)]
     pub hints: Vec<usize>,
 }
@@ -100,7 +100,7 @@ pub enum When {
     Begun,
     /// The student is working.
     Acting,
-    /// Every check but those of questions holds.
+    /// All checks pass, except possibly the checks of the questions.
     Done,
 }
 
@@ -152,9 +152,12 @@ impl Question {
     }
 }
 
-/// Adds newly resolved questions to `truths`, and returns true if anything changed. Two kinds of
-/// resolution are updated until the student has answered correctly: those about the current state
-/// (who leads now?), and those that differ from the expected answer.
+/// Adds newly resolved questions to `truths`, and returns true if anything changed.
+///
+/// Two kinds of resolution keep being updated until the student has answered correctly:
+///
+/// * a resolution that describes the current state (which node leads now?);
+/// * a resolution that differs from the expected answer.
 pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
     let mut changed = false;
     for question in context.questions.iter() {
@@ -165,7 +168,8 @@ pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
         if old.is_some_and(|old| !(old.plain || is_unexpected(old)) || is_answered(old)) {
             continue;
         }
-        // An unanswered question keeps waiting for `after`, so that it remains a prediction.
+        // If the student has not answered yet, keep waiting for the `after` condition, so that the
+        // answer is still a prediction.
         let waits = question.after.is_some() && !context.answers.contains_key(&question.id);
         let when = if waits && when == When::Done { When::Acting } else { when };
         let truth = question
@@ -181,7 +185,8 @@ pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
 }
 
 /// Checks that the student's answer equals the resolution. Every question gets this check
-/// automatically. It passes when no questions are asked because the solution is being shown.
+/// automatically. The check also passes while the solution is being shown, because no questions are
+/// asked then.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(transparent)]
 pub struct Predicted(pub String);

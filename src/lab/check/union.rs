@@ -13,16 +13,16 @@ use crate::world::Command;
 pub struct Union {
     /// Where it is mounted.
     pub at: String,
-    /// These are its branches, topmost first, and no others.
+    /// The complete list of the union's branches, topmost first.
     #[serde(default)]
     pub branches: Option<Vec<String>>,
-    /// These are among its branches.
+    /// Branches that the union must have.
     #[serde(default)]
     pub has: Vec<String>,
-    /// These are not among its branches.
+    /// Branches that the union must not have.
     #[serde(default)]
     pub lacks: Vec<String>,
-    /// These are among its options.
+    /// Mount options that the union must have.
     #[serde(default)]
     pub options: Vec<String>,
 }
@@ -70,7 +70,7 @@ impl Union {
             .all(|wanted| live.split(',').any(|option| is(option, &context.fill(wanted))))
     }
 
-    /// Describes the expected mount options. Lists the `live` branches if they are given.
+    /// Describes the expected mount options. If the `live` argument is given, lists those branches.
     fn wanted(&self, context: &Context, live: Option<&Vec<String>>) -> String {
         let join = |list: &[String]| {
             list.iter().map(|word| context.fill(word)).collect::<Vec<_>>().join(" : ")
@@ -94,19 +94,19 @@ fn live(listing: &Value) -> Vec<String> {
     branches.filter_map(|branch| branch.as_str().map(str::to_owned)).collect()
 }
 
-/// `served: {at: /mnt, path: /a/b, by: /branch}`: this branch serves the name in the union mounted there; with
-/// `hidden: true`, none does.
+/// `served: {at: /mnt, path: /a/b, by: /branch}`: in the union mounted at `/mnt`, this branch
+/// provides the file. With `hidden: true`, no branch may provide it.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Served {
     /// Where the union is mounted.
     pub at: String,
-    /// The name, from the union's root.
+    /// The file's path, relative to the union's root.
     pub path: String,
-    /// The branch that serves it.
+    /// The branch that must provide the file.
     #[serde(default)]
     pub by: Option<String>,
-    /// Whether no branch serves it.
+    /// Whether the file must be invisible in the union.
     #[serde(default)]
     pub hidden: bool,
 }
@@ -128,7 +128,8 @@ impl Evaluate for Served {
     }
 }
 
-/// Returns the branch that provides `path` in the union at `at`, or `None` if it does not exist.
+/// Returns the branch that provides `path` in the union mounted at `at`, or `None` if the file does
+/// not exist.
 pub(super) fn server(context: &Context, at: &str, path: &str) -> Result<Option<String>, String> {
     Ok(ask(context, at, &["server", path])?.as_str().map(str::to_owned))
 }

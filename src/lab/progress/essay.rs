@@ -23,7 +23,7 @@ pub(crate) fn read_essay(file: &Path) -> Result<Decoded, FileError> {
 }
 
 /// Removes the `<!-- -->` comments in which the template shows the question. A `<!--` that is not
-/// closed before the next one is ordinary text.
+/// closed before the next `<!--` is ordinary text.
 fn without_comments(text: &str) -> String {
     let mut pieces = text.split("<!--");
     let mut essay = pieces.next().unwrap_or_default().to_owned();

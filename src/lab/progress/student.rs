@@ -31,8 +31,9 @@ impl Student {
         format!("{} {}", self.name, self.number).trim().into()
     }
 
-    /// Returns this student after joining the course `key` as `number`. A student who is already
-    /// in that course keeps their seed and their spelling of the number, which the seed depends on.
+    /// Returns this student after they join the course `key` with the student number `number`. A
+    /// student who is already in that course keeps their seed. They also keep their original
+    /// spelling of the number, because the seed depends on it.
     pub(crate) fn joined(self, key: &str, number: &str) -> Self {
         let is_same_number = typed::identifier(&self.number) == typed::identifier(number);
         if is_same_number && possible_seeds(key, &self.number).contains(&self.seed) {
@@ -47,12 +48,13 @@ pub fn seed_of(key: &str, number: &str) -> u64 {
     mix(mix(0, &key.to_lowercase()), number)
 }
 
-/// Returns the seed that joining gives, however the key and number were typed.
+/// Returns the seed that a student gets on joining a course. The seed does not depend on how the
+/// key and number were typed.
 fn canonical_seed(key: &str, number: &str) -> u64 {
     seed_of(&typed::identifier(key), &typed::identifier(number).to_uppercase())
 }
 
-/// Returns a student number in half-width characters and without spaces, but in its own case.
+/// Converts a student number to half-width characters and removes spaces. Letter case is preserved.
 pub(crate) fn tidy_number(number: &str) -> String {
     let narrow = number.chars().map(|c| typed::ascii_form(c).unwrap_or(c));
     narrow.filter(|c| !c.is_control() && !typed::identifier(&c.to_string()).is_empty()).collect()
@@ -94,7 +96,8 @@ pub(crate) fn load_student(folder: &Path) -> Result<Student, FileError> {
         return Ok(student);
     }
     let student = anonymous();
-    // Without a state directory the seed changes on every run. Saving progress reports that.
+    // Without a state directory, the seed changes on every run. The error is ignored here because
+    // it is reported when progress is saved.
     let _ = introduce(folder, &student);
     Ok(student)
 }

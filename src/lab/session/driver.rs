@@ -97,7 +97,7 @@ impl Driver {
         }
     }
 
-    /// Returns the events that the machine has not received yet.
+    /// Returns the events that the state machine has not received yet.
     pub fn new_events(&self) -> Input {
         Input::Events(self.stage.events_since(self.machine.received()))
     }

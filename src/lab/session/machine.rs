@@ -28,10 +28,10 @@ pub(super) struct Machine {
     start: Arc<World>,
     activity: Activity,
     watch: Watch,
-    /// The view that the screen has. `None` after an order or a command, which the screen needs
-    /// acknowledged even if the view has not changed.
+    /// The view that was last sent to the screen. This is reset to `None` after an order or a
+    /// command, because the screen needs an acknowledgement even if the view has not changed.
     published: Option<View>,
-    /// The record that the progress file has.
+    /// The record that was last written to the progress file.
     saved: Record,
 }
 
@@ -52,7 +52,8 @@ enum Activity {
     /// The step is done, and the next step's readiness is being evaluated.
     Passing,
     Resuming,
-    /// Finished commands are being run again. Holds the start of the step for the record.
+    /// Finished commands are being run again. The value is the step's start, to be put back in the
+    /// record afterwards.
     Replaying(Option<(u64, u64)>),
 }
 
@@ -63,7 +64,8 @@ enum Purpose {
     Practice,
     /// The screen will demonstrate the step.
     Demo,
-    /// The student has returned to a step that cannot continue. These commands were done.
+    /// The student has returned to a step that cannot continue where it stopped. The set has the
+    /// indices of the commands that were done.
     Return(BTreeSet<usize>),
 }
 
@@ -136,7 +138,8 @@ impl Machine {
             (Activity::Idle, Input::Timer) => self.on_timer(now),
             (Activity::Idle, Input::DemoFinished) => self.check(now),
             (activity, Input::Stored(record, seed)) => {
-                // Restarting a lab can adopt the seed of a course that was joined since.
+                // If the student has joined a course since starting the lab, restarting the lab
+                // changes the seed.
                 self.view.vars = vars::pick(&self.view.lab.vars, &self.view.lab.id, seed);
                 (self.view.record, self.saved) = (record.clone(), record);
                 match activity {
@@ -225,11 +228,12 @@ impl Machine {
         vec![Effect::Store(change)]
     }
 
-    /// Starts the setup of the current step. With `force`, it runs even if the world is ready.
+    /// Starts the setup of the current step. If `force` is true, the setup runs even if the world
+    /// is ready.
     fn prepare(&mut self, force: bool, purpose: Purpose) -> Vec<Effect> {
         let step = self.view.step();
-        // In a storage lab, whatever else the student created is removed before the next step,
-        // unless that step continues from the current state.
+        // In a storage lab, anything extra that the student created is removed before the next
+        // step, unless that step continues from the current state.
         let force = force || step.ready.is_empty() && self.view.lab.stage.nodes == 0;
         let (id, checks) = (step.id.clone(), step.checks.len());
         self.view.record.at = Some(id);
@@ -254,7 +258,8 @@ impl Machine {
         let record = self.record();
         if !record.state.is_done() {
             (record.state, record.names) = (State::Begun, selector::names(&world));
-            // After a failed setup the checklist is kept, so that the next return can replay it.
+            // After a failed setup the checklist is kept, so that its commands can be replayed when
+            // the student next returns.
             if result.is_ok() {
                 (record.typed, record.ran, record.truths) = Default::default();
             }
@@ -293,8 +298,8 @@ impl Machine {
         vec![Effect::LookAhead { thorough: true }]
     }
 
-    /// Returns the effect that resolves questions. After a mistake that requires a restart there is
-    /// none, because the run no longer shows the right answers.
+    /// Returns the effect that resolves questions. Returns `None` after a mistake that requires a
+    /// restart, because the run no longer shows the right answers.
     fn resolve(&self, when: When) -> Option<Effect> {
         let is_needed = !self.view.step().predict.is_empty() && !self.view.is_told_for_good();
         is_needed.then_some(Effect::Resolve(when))

@@ -55,7 +55,8 @@ impl View {
         let open = |i: &usize| !commands[*i].done && self.exhausted().all(|line| line != *i);
         let mut work = (0..commands.len()).filter(open).filter(|i| lines[*i].leads_to().is_none());
         let missing = work.clone().find(|i| self.misses() && !lines[*i].looks);
-        // A student who is further on is sent back only for a postcondition that is false.
+        // If the student has already done later commands, go back to an earlier command only if its
+        // postcondition is false.
         let is_missing = |i: &usize| !self.holds && !lines[*i].looks && lines[*i].done.is_some();
         let is_ahead = |i: &usize| {
             is_missing(i)
@@ -107,7 +108,8 @@ impl View {
         (is_failing && is_final).then(|| Message::new("typed.all"))
     }
 
-    /// Returns the index of the next hint that is worth its cost, or `None` if there is none.
+    /// Returns the index of the next unopened hint that can still help the student, or `None` if
+    /// there is none. Other hints are not worth their cost.
     pub fn next_hint(&self) -> Option<usize> {
         let (step, opened) = (self.step(), self.opened_hints());
         let is_open = |question: &Question| {
@@ -127,7 +129,8 @@ impl View {
         (0..step.hints.len()).filter(|hint| !opened.contains(hint)).find(is_useful)
     }
 
-    /// Returns the indices of the opened hints, in order. Older records have only their number.
+    /// Returns the indices of the opened hints, in order. Older records store only how many hints
+    /// were opened.
     pub(super) fn opened_hints(&self) -> Vec<usize> {
         match self.kept() {
             Some(record) if record.opened_hints.len() == record.hints => {

@@ -23,7 +23,7 @@ pub(super) enum Order {
     Show,
 }
 
-/// Something that happened. All but the first four are replies to an [`Effect`].
+/// An input to the state machine. All variants except the first four are replies to an [`Effect`].
 #[derive(Debug)]
 pub(super) enum Input {
     /// The session has started.
@@ -58,8 +58,8 @@ pub(super) enum Input {
     Replayed(Result<(), Failure>),
 }
 
-/// Work for the driver. Effects are executed in order, and the effects caused by a reply are
-/// executed before the next one.
+/// Work for the driver. Effects are executed in order. If the reply to an effect causes further
+/// effects, those run before the next effect in the list.
 #[derive(Debug, PartialEq)]
 pub(super) enum Effect {
     /// Writes the record to the progress file.
@@ -68,7 +68,8 @@ pub(super) enum Effect {
     Publish,
     /// Changes the stored record in a way that the progress file defines.
     Store(Change),
-    /// Brings the world to the start of the step. With `force`, the `ready` checks are ignored.
+    /// Brings the world to the start of the step. If `force` is true, the `ready` checks are
+    /// ignored.
     Prepare {
         force: bool,
     },
@@ -77,7 +78,8 @@ pub(super) enum Effect {
     Resolve(When),
     /// Tests whether the reported mistake still applies.
     Recheck,
-    /// Looks for a mistake: among all of them, or only among those that are reported at once.
+    /// Looks for a mistake. Unless `all` is true, considers only mistakes that are reported without
+    /// waiting for a check.
     Diagnose {
         all: bool,
     },
@@ -87,7 +89,8 @@ pub(super) enum Effect {
     Seal {
         repeat: bool,
     },
-    /// Evaluates the next step's `ready` checks. Those that query the world need `thorough`.
+    /// Evaluates the next step's `ready` checks. Checks that query the running world are evaluated
+    /// only if `thorough` is true.
     LookAhead {
         thorough: bool,
     },
@@ -123,7 +126,7 @@ pub(super) struct Query {
     pub commands: std::ops::Range<u64>,
     /// Whether to evaluate postconditions that run shell lines or send requests.
     pub thorough: bool,
-    /// Whether to evaluate if the step's work is done.
+    /// Whether to test that the step's work is done.
     pub holds: bool,
     /// The checks whose displayed results need to be refreshed.
     pub checks: BTreeSet<usize>,
@@ -133,7 +136,8 @@ pub(super) struct Query {
 #[derive(Debug)]
 pub(super) struct Observation {
     pub world: Arc<World>,
-    /// The reason why queries would block. If there is one, the last three fields are empty.
+    /// The reason why queries would block, if they would. In that case, `holds`, `postconditions`
+    /// and `checks` are empty.
     pub blocked: Option<Message>,
     /// For each listed command, whether its `after` condition holds.
     pub due: Vec<bool>,

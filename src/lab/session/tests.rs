@@ -278,7 +278,7 @@ fn the_next_command_follows_the_postconditions() {
     clock(true);
     play.until("frozen", |view| view.commands(Lang::En)[2].done);
     offers("lab client n1 SET tea 1");
-    // When all commands were run and a check fails, the check is shown and not the `cd`.
+    // When all commands have been run and a check fails, the guide shows the check, not the `cd`.
     for (line, folder) in [("lab client n1 SET tea 1", "/srv"), ("cd /", "/")] {
         let typed = format!(
             r#"{{"typed":{{"line":"{line}","folder":"{folder}","status":0,"output":""}}}}"#
@@ -383,8 +383,8 @@ fn a_stopped_node_is_reported_at_once() {
     });
 }
 
-/// A stopped process is reported with the command that restarts it. So is a command that lacks its
-/// last word.
+/// A stopped process is reported together with the command that restarts it. A command that lacks
+/// its last word is reported too.
 #[test]
 fn a_stopped_process_is_reported_with_its_fix() {
     let start = "{type: gluster volume start gv0 force, done: {process: {who: 'server3:/gv0', is: up}}}, cat /m/a";
@@ -432,7 +432,8 @@ fn a_stopped_process_is_reported_with_its_fix() {
     happens("server2:/gv0", r#"{"ended":{"how":"killed"}}"#);
     play.fake.tell("shell", typed);
     tells("`lab start server2`");
-    // A paused mount would block the checks, so only that is reported. A restart resumes it.
+    // A paused mount would block the checks, so only the pause is reported. Restarting the step
+    // resumes the mount.
     happens("mount:/m", r#""paused""#);
     tells("`lab resume mount:/m`");
     play.session.reset_step();

@@ -71,7 +71,8 @@ pub struct View {
     pub record: Record,
     /// For each listed command, whether its `after` condition holds.
     pub due: Vec<bool>,
-    /// The listed commands that failed or had no effect since the last progress, once per attempt.
+    /// The listed commands that failed or had no effect since the student last made progress. A
+    /// command appears once for each failed attempt.
     pub failed: Vec<usize>,
     /// The commands typed since the current mistake was reported.
     pub tried: Vec<String>,
@@ -94,7 +95,7 @@ pub struct CommandLine {
     pub about: String,
     /// Whether it is done.
     pub done: bool,
-    /// Whether it has to wait for something, which `about` describes.
+    /// Whether the student has to wait before typing it. The `about` field says what to wait for.
     pub waits: bool,
 }
 
@@ -235,8 +236,8 @@ impl View {
         if self.phase.is_prepared() { self.fill(self.step().goal.get(lang)) } else { String::new() }
     }
 
-    /// Returns the step's commands in order, or none during the setup. Commands that are the
-    /// exercise are included only when the solution is shown.
+    /// Returns the step's commands in order, or an empty list during the setup. Commands that the
+    /// student must work out are included only when the solution is shown.
     pub fn commands(&self, lang: Lang) -> Vec<CommandLine> {
         if !self.phase.is_prepared() {
             return Vec::new();
@@ -260,12 +261,13 @@ impl View {
         self.fails(|kind| !matches!(kind, Kind::Predicted(_) | Kind::Client(_)))
     }
 
-    /// Returns true if more than an answer is missing.
+    /// Returns true if a mistake is reported or a check has failed, not counting the checks of
+    /// questions.
     pub fn has_reason(&self) -> bool {
         self.mistake(Lang::En).is_some() || self.fails(|kind| !matches!(kind, Kind::Predicted(_)))
     }
 
-    /// Returns true if a check of a matching kind failed.
+    /// Returns true if a check failed whose kind satisfies the predicate `such`.
     pub(super) fn fails(&self, such: fn(&Kind) -> bool) -> bool {
         let failed = |probe: &Probe| matches!(probe, Probe::Found(result) if !result.passed);
         self.step()
@@ -423,8 +425,8 @@ impl View {
         if answer.choice == truth.choice { Outcome::AsSaid(out) } else { Outcome::Otherwise(out) }
     }
 
-    /// Returns the next command or what it waits for. Returns `None` if all commands were run and a
-    /// check still fails.
+    /// Returns a message with the next command, or with what the student has to wait for. Returns
+    /// `None` if all commands were run and a check still fails.
     fn to_do(&self, lang: Lang) -> Option<Message> {
         if self.misses() && self.left().all(|line| self.step().lines[line].exercise) {
             return None;

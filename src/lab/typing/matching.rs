@@ -10,12 +10,17 @@ use crate::lab::check::Context;
 use crate::world::{Command, Event, What};
 
 impl ToType {
-    /// Compares a typed line with this command. If only names of machines, volumes or files differ,
-    /// or if it failed (`well` is false) because its last words are missing, returns the typed and
-    /// the expected words. Returns `None` for larger differences and for commands without a
-    /// postcondition.
+    /// Detects a typo by comparing a typed line with this command. The `well` argument says whether
+    /// the typed line succeeded.
+    ///
+    /// Returns the typed words and the expected words in two cases:
+    ///
+    /// * the line succeeded, and differs only in the names of machines, volumes or files;
+    /// * the line failed, and is this command without its last words.
+    ///
+    /// Returns `None` for larger differences and for commands without a postcondition.
     pub fn slip(&self, typed: &str, well: bool, context: &Context) -> Option<(String, String)> {
-        // Choosing another node is for the step's own mistakes to judge.
+        // Naming a different Raft node is not a typo. The step's `mistakes` handle that case.
         let are_nodes = |words: [&str; 2]| {
             words.iter().all(|word| context.start.raft.nodes.contains_key(*word))
         };
@@ -26,7 +31,7 @@ impl ToType {
                 is_known && (2..meant.len()).contains(&typed.len()) && meant.starts_with(&typed);
             return is_cut.then(|| (typed.join(" "), meant.join(" ")));
         }
-        // So is naming a whole server instead of one of its bricks.
+        // Naming a whole server instead of one of its bricks is not a typo either.
         let is_other = |typed: &str, meant: &str| {
             typed != meant
                 && !are_nodes([typed, meant])
@@ -41,8 +46,9 @@ impl ToType {
         is_one.then(|| (other.join(" "), one.join(" ")))
     }
 
-    /// If the event is this exact command, typed or triggered by a key, returns whether it ended as
-    /// expected and in the directory `place`. Otherwise returns `None`.
+    /// Returns `None` unless the event records this exact command, either typed or triggered by a
+    /// key. Otherwise, returns whether the command succeeded or failed as expected, and ran in the
+    /// directory `place` if one is given.
     pub(super) fn ended(
         &self,
         event: &Event,
@@ -68,9 +74,11 @@ impl ToType {
         }
     }
 
-    /// Returns true if the event is an equivalent of this command. For a read-only command, any
-    /// program counts if it printed something and each significant word appears in the command or
-    /// its working directory. For other commands, every word must have been typed.
+    /// Returns true if the event records a command that is equivalent to this one.
+    ///
+    /// If this command is read-only, any program is accepted, provided that it printed something
+    /// and each significant word of this command appears in the typed line or in the working
+    /// directory. If this command is not read-only, the student must have typed every word of it.
     pub(super) fn is_equivalent(&self, event: &Event, context: &Context) -> bool {
         let What::Typed { line, folder, status, output, .. } = &event.what else { return false };
         let listed = context.at_start(&self.line);
@@ -121,7 +129,7 @@ impl ToType {
     }
 }
 
-/// Programs that display files. Any other program can take their place.
+/// Programs that display files. The student may use any other program instead of these.
 const SHOW: &[&str] = &["ls", "cat", "head", "tail", "getfattr"];
 
 /// Returns true if all the words look like names of machines, volumes or files, as opposed to
@@ -186,8 +194,8 @@ mod tests {
         }
     }
 
-    /// Returns true if a listed read-only command is ticked after a command was typed in a
-    /// directory and printed some output. A leading `!` marks a command that fails.
+    /// Returns true if the read-only command `listed` is ticked after the student types `line` in
+    /// `folder` and gets `output`. A leading `!` marks a command that fails.
     fn is_seen(listed: &str, (folder, line, output): (&str, &str, &str)) -> bool {
         let fake = Arc::new(Fake::new());
         let (line, status) = line.strip_prefix('!').map_or((line, 0), |line| (line, 1));
@@ -210,8 +218,8 @@ mod tests {
         done.contains(&1)
     }
 
-    /// Another program or working directory is accepted. Another operation on the same names is
-    /// not.
+    /// The student may use a different program or working directory, but not a different operation
+    /// on the same names.
     #[test]
     fn equivalent_read_only_commands_are_accepted() {
         let all = "for s in server1 server2; do echo $s; lab on $s ls /data/gv0; done";

@@ -14,7 +14,8 @@ use crate::lab::session::QuestionLine;
 use crate::tui::digits;
 use crate::tui::pty::{Output, Pty};
 
-/// The screen is idle after `STILL` without output. An animated screen is read after `GLANCE`.
+/// The screen counts as idle after `STILL` has passed without output. An animated screen is never
+/// idle, so it is read after `GLANCE`.
 const STILL: Duration = Duration::from_millis(100);
 const GLANCE: Duration = Duration::from_millis(300);
 /// The left margin of the guide when it is next to the diagram.
@@ -117,7 +118,7 @@ impl Glass {
         self.row(rows - 1, 0..columns).trim().into()
     }
 
-    /// Returns how many rows this lab is below the selected one in the list.
+    /// Returns the number of rows from the selected lab down to the lab with this title.
     pub fn below(&self, title: &str) -> Option<isize> {
         let contents = self.contents();
         let row =
@@ -126,7 +127,8 @@ impl Glass {
         Some(wanted.cast_signed() - row("▸ ")?.cast_signed())
     }
 
-    /// Returns the rows of the guide. Next to the diagram, they start at column `left`.
+    /// Returns the rows of the guide. If the guide is next to the diagram, the rows start at column
+    /// `left`.
     fn guide(&self, left: u16) -> Vec<String> {
         let (columns, rows) = self.size();
         let cell = |x| self.parser.screen().cell(1, x);

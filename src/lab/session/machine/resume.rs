@@ -77,7 +77,8 @@ impl Machine {
         let mut done = self.record().typed.clone();
         done.retain(|line| !lines[*line].looks || saved.contains(line));
         self.set_checklist(done);
-        // A command that has had no effect was run too early, unless it was saved as done.
+        // If a command's postcondition is false, assume that the command was run too early, unless
+        // it was saved as done.
         let was_unsaved = |i: usize| Some(!saved.contains(&i) || lines[i].leads_to().is_some());
         self.watch.facts = (0..lines.len()).map(was_unsaved).collect();
         self.apply_postconditions(seen);
@@ -86,8 +87,9 @@ impl Machine {
         record.ran.retain(|line, _| record.typed.contains(line));
     }
 
-    /// Says what survived the closing of the world. The notice of a restart is kept until the
-    /// student has done something, because they may not have read it yet.
+    /// Sets the message that says what survived when the world was closed. An earlier notice that
+    /// the step was restarted is kept until the student has done something, because they may not
+    /// have read it yet.
     fn greet(&mut self, world: &World) {
         let record = self.record();
         let was_restarted = record.returned.as_ref().is_some_and(|it| it.key == RESTARTED);
@@ -111,8 +113,8 @@ impl Machine {
         self.prepare(true, purpose)
     }
 
-    /// Replays the leading commands that were `done`. A `cd` cannot be replayed, because it would
-    /// have to run in the student's shell.
+    /// Replays the step's commands from the first one, as far as they are in the `done` set. A `cd`
+    /// cannot be replayed, because it would have to run in the student's shell.
     pub(super) fn replay(&mut self, done: BTreeSet<usize>) -> Vec<Effect> {
         let lines = self.view.step().lines.iter().enumerate();
         let lines: Vec<_> = lines.take_while(|(i, _)| done.contains(i)).collect();
@@ -121,7 +123,8 @@ impl Machine {
             self.record().returned = Some(Message::new(RESTARTED));
             return Vec::new();
         }
-        // Without `begun`, a student who leaves during the replay gets another one.
+        // Clear the record's `begun` field, so that the replay starts again if the student leaves
+        // in the middle of it.
         let record = self.record();
         record.typed = done;
         self.activity = Activity::Replaying(record.begun.take());

@@ -25,7 +25,8 @@ impl Machine {
         self.probe(0)
     }
 
-    /// Evaluates a check. If the work is done, the questions are resolved before their checks.
+    /// Evaluates one check. If the step's work is done, the questions are resolved before the
+    /// checks of those questions are evaluated.
     fn probe(&mut self, index: usize) -> Vec<Effect> {
         let is_question = matches!(self.view.step().checks[index].kind, Kind::Predicted(_));
         let resolve =
@@ -53,8 +54,8 @@ impl Machine {
         if self.view.fails(|_| true) { self.fail() } else { self.pass(time) }
     }
 
-    /// Passes the step. The first pass counts: repeating a step or watching its solution later
-    /// loses no points.
+    /// Marks the step as passed. Points come from the first pass, so the student loses none by
+    /// repeating the step or watching its solution later.
     fn pass(&mut self, time: u64) -> Vec<Effect> {
         let results = self.view.probes.iter().filter_map(|probe| match probe {
             Probe::Found(result) => Some(result.clone()),
@@ -70,13 +71,13 @@ impl Machine {
             record.passed_at = Some(time);
         }
         self.view.mistake = None;
-        // Sealing reads the disks, so it comes after the screen has the verdict.
+        // Storing the evidence reads the disks, so it happens after the screen has the verdict.
         let seal = !(was_done || repeat && is_demo);
         self.enter_passed().into_iter().chain(seal.then_some(Effect::Seal { repeat })).collect()
     }
 
-    /// Fails the step. No mistake is reported if only an answer is missing, and a mistake that
-    /// requires a restart stays.
+    /// Marks the step as failed. No mistake is reported if only an answer is missing. A reported
+    /// mistake that requires a restart is not replaced.
     fn fail(&mut self) -> Vec<Effect> {
         if !self.view.is_told_for_good() {
             self.view.mistake = None;

@@ -1,7 +1,8 @@
 //! Follows the student's work: ticks the checklist, resolves questions and reports mistakes.
 //!
-//! One round is `Observe`, `Resolve`, `Recheck` and `Diagnose`. A command starts a round at once.
-//! Other events start one at the machine's single deadline.
+//! The work is done in rounds, each made of the effects `Observe`, `Resolve`, `Recheck` and
+//! `Diagnose`. A student's command starts a round immediately. After any other event, the round
+//! starts when the state machine's single timer expires.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -17,15 +18,18 @@ use crate::lab::text::{Lang, Message};
 use crate::lab::typing::{Attempt, apply_attempt, apply_postconditions};
 use crate::world::{Event, What, World};
 
-/// The minimum pause between rounds. After a slow round the pause is 20 times its duration.
+/// The minimum pause between rounds. After a slow round, the pause is 20 times as long as the round
+/// took.
 const PAUSE: Duration = Duration::from_millis(250);
-/// The additional pause while only heartbeats arrive, because each round searches all the events of
-/// the step. It is also the time that self-healing gets before the checks run unasked.
+/// The additional pause while only heartbeats arrive. It saves work, because each round searches
+/// all the events of the step. It is also how long a volume gets to heal itself before the checks
+/// run automatically.
 const QUIET: Duration = Duration::from_secs(10);
 /// How long a mistake must persist before the student is asked to restart. Many such states are
 /// transient.
 const DEBOUNCE: Duration = Duration::from_secs(2);
-/// The number of commands to remember, and the maximum length of one that is shown in the checklist.
+/// The number of commands to remember. Also the maximum length of a student's command that is shown
+/// in the checklist.
 const HISTORY: usize = 200;
 
 /// What the machine knows about the events of the current step.
@@ -46,8 +50,8 @@ pub(super) struct Watch {
     attempts: Vec<Attempt>,
     /// The last known value of each command's postcondition.
     pub facts: Vec<Option<bool>>,
-    /// The commands whose postconditions became true: the last event before that, and the wall time
-    /// at which it was noticed.
+    /// For each command whose postcondition became true: the number of the last event before the
+    /// change, and the wall time at which the change was noticed.
     reached: BTreeMap<usize, (u64, u64)>,
 }
 
@@ -158,8 +162,8 @@ impl Machine {
     }
 
     /// Chooses what to evaluate. A displayed result must not go stale, so a failed check is always
-    /// refreshed, and a passed one after each command. Questions and `client` checks are not: a
-    /// client's request would appear in the diagram.
+    /// re-evaluated, and a passed check is re-evaluated after each command. Questions and `client`
+    /// checks are never re-evaluated here; a client's request would appear in the diagram.
     pub(super) fn query(&mut self, thorough: bool) -> Query {
         let lab = self.view.lab.clone();
         let step = &lab.steps[self.view.at];
@@ -174,8 +178,8 @@ impl Machine {
                 _ => checks.extend((is_requested || is_stale).then_some(i)),
             }
         }
-        // A command can take effect later. Shell checks are not repeated for that, because the
-        // student would see them at work.
+        // A command can take effect after a delay, so keep testing whether the work is done. Steps
+        // with shell checks are exempt, because the student would see those checks running.
         let has_shell = step.checks.iter().any(|check| matches!(check.kind, Kind::Shell(_)));
         let may_change = !has_shell && !self.view.holds && !self.watch.attempts.is_empty();
         let commands = self.watch.observed + 1..self.watch.received + 1;
@@ -191,7 +195,7 @@ impl Machine {
         let effects = match input {
             Input::Observed(seen) if seen.blocked.is_some() => {
                 self.apply_attempts(&seen);
-                // Only this is reported, because any further query would hang.
+                // Report only that the world is blocked, because any further query would hang.
                 (self.view.mistake, self.view.doubt) = (seen.blocked, None);
                 self.record().attempts += u32::from(round.then_check);
                 self.watch.not_before = now + PAUSE;
@@ -228,8 +232,8 @@ impl Machine {
         effects
     }
 
-    /// Returns the effect that looks for a mistake. A student whose listed command has just failed,
-    /// or who has nothing left to try, gets the full diagnosis without asking for a check.
+    /// Returns the effect that looks for a mistake. If a listed command has just failed, or the
+    /// student has nothing left to try, all mistakes are considered without waiting for a check.
     fn diagnose(&mut self) -> Effect {
         if self.view.mistake.is_none() {
             self.view.tried.clear();
@@ -251,7 +255,8 @@ impl Machine {
         if is_transient && now < since + DEBOUNCE && self.view.mistake.as_ref() != Some(&found) {
             self.view.doubt = Some((found, since));
         } else if self.view.mistake.is_none() || is_declared {
-            // The step's own diagnosis is more specific than a general one, so it may replace it.
+            // A mistake that the step declares is more specific than a general mistake, so it may
+            // replace the one being reported.
             self.view.mistake = Some(found);
         }
     }
@@ -281,7 +286,7 @@ impl Machine {
 
     /// Moves the start of the step forward if the nodes have swapped roles before the student has
     /// done anything, so that the commands name the right nodes. A step that began with two leaders
-    /// is about those two, and keeps them.
+    /// is about those two nodes, so its start is not moved.
     fn follow_roles(&mut self, world: &Arc<World>) {
         let names = selector::names(world);
         let can_move =
@@ -323,7 +328,8 @@ impl Machine {
     pub(super) fn apply_attempts(&mut self, seen: &Observation) {
         let lab = self.view.lab.clone();
         let lines = &lab.steps[self.view.at].lines;
-        // A command can falsify its own `after` condition, so the previous value counts too.
+        // Running a command can make its own `after` condition false, so the command is also due if
+        // the condition held in the previous round.
         let was_due = |i: usize| self.view.due.get(i) == Some(&true);
         let due: Vec<_> = seen.due.iter().enumerate().map(|(i, due)| *due || was_due(i)).collect();
         let offered = self.view.mistake.as_ref().and_then(|_| self.view.next_command(Lang::En));
@@ -373,9 +379,11 @@ impl Machine {
         }
     }
 
-    /// Finds the command that took the place of a listed one. It started before the change was
-    /// `noticed`, and either has the same verb or ended after event `before`. A command is recorded
-    /// when it ends, which can be after its effect.
+    /// Finds the command that the student ran in place of a listed command.
+    ///
+    /// The substitute must have started by the time `noticed`, when the postcondition was seen to
+    /// be true. It must also have the same verb as the listed command, or have ended after event
+    /// number `before`. A command is recorded when it ends, which can be after it takes effect.
     fn substitute(&self, line: usize, (before, noticed): (u64, u64)) -> Option<String> {
         let (listed, attempts) = (&self.view.step().lines[line], &self.watch.attempts);
         if attempts.iter().any(|attempt| attempt.exact[line] == Some(true)) {
