@@ -109,3 +109,12 @@ fn a_version_1_world_keeps_its_nodes_and_bricks() {
 fn a_version_2_world_keeps_the_mounts_of_its_servers() {
     open_saved("c42274f1", "version_2");
 }
+
+/// A volume weights bricks by size, so servers with unequal roots would get unequal shares.
+#[test]
+fn all_servers_have_roots_of_the_same_size() {
+    let script = "stat -f -c %b /; lab on server2 stat -f -c %b /";
+    let sizes = common::out(&common::Home::of(common::Who::User).run(script));
+    let sizes: Vec<&str> = sizes.lines().collect();
+    assert!(sizes.len() == 2 && sizes[0] == sizes[1], "{sizes:?}");
+}

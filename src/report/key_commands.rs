@@ -32,18 +32,41 @@ pub(super) fn mark(commands: &mut [Command], expected: &[String]) {
     }
 }
 
-/// Returns the share of words that two command lines have in common, from 0 to 1.
+/// Returns how similar the typed line, or its best `;`-separated part, is to the expected command.
 fn similarity(expected: &str, typed: &str) -> f64 {
+    let parts = typed.split(';').chain([typed]);
+    parts.map(|part| shared_words(expected, part)).fold(0.0, f64::max)
+}
+
+/// Returns the share of words that two command lines have in the same order, from 0 to 1.
+fn shared_words(expected: &str, typed: &str) -> f64 {
     fn words(line: &str) -> Vec<&str> {
         // A trailing comment is not part of the command.
         let line = line.split("  #").next().unwrap_or(line);
         let words = line.split(|c: char| c.is_whitespace() || ";,'\"".contains(c));
         words.filter(|word| !["", "sudo"].contains(word)).collect()
     }
-    let (expected, mut typed) = (words(expected), words(typed));
-    let total = expected.len() + typed.len();
-    let is_typed = |word: &&&str| {
-        typed.iter().position(|it| it == *word).map(|at| typed.swap_remove(at)).is_some()
-    };
-    2.0 * expected.iter().filter(is_typed).count() as f64 / total.max(1) as f64
+    let (expected, typed) = (words(expected), words(typed));
+    // `longest[n]` is the longest common subsequence with the first n expected words.
+    let mut longest = vec![0_u32; expected.len() + 1];
+    for word in &typed {
+        let before = longest.clone();
+        for (n, wanted) in expected.iter().enumerate() {
+            longest[n + 1] =
+                if word == wanted { before[n] + 1 } else { longest[n].max(before[n + 1]) };
+        }
+    }
+    2.0 * f64::from(longest[expected.len()]) / (expected.len() + typed.len()).max(1) as f64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::similarity;
+
+    #[test]
+    fn the_corrected_command_beats_one_with_swapped_arguments() {
+        let expected = "lab cut --from n2 --to n1";
+        assert_eq!(similarity(expected, "lab heal; lab cut --from n2 --to n1"), 1.0);
+        assert!(similarity(expected, "lab cut --from n1 --to n2") < 0.7);
+    }
 }

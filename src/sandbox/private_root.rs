@@ -37,7 +37,6 @@ use super::{
     Error, Result, While, allowed_folders, cgroup, id_map, machines, own_exe, shims, system_files,
 };
 use crate::i18n::Message;
-use crate::sys::{self, Of};
 
 /// The inputs for building a root file system.
 #[derive(Debug)]
@@ -135,18 +134,9 @@ impl Root<'_> {
 
     /// Returns the file system that becomes `/`.
     ///
-    /// A temporary world uses a tmpfs, which is much faster to remove, provided that the tmpfs has
-    /// the extended attributes that bricks need (Linux 6.6 and later).
+    /// It is on disk even in a temporary world, like the other servers' roots. A volume weights its
+    /// bricks by size, so a brick on a smaller tmpfs would get almost no files.
     fn take_root(&self) -> Result<Tree> {
-        if self.place.is_passing() {
-            let (memory, key) = (Path::new(ROOT_FOLDER), "user.probe");
-            make_dir(memory, 0o755)?;
-            tmpfs(memory, "mode=755,size=25%")?;
-            let probe = sys::set_xattr(Of::Path(memory), key, b"", 0);
-            if probe.and_then(|()| sys::remove_xattr(Of::Path(memory), key)).is_ok() {
-                return Tree::take(memory, TAME);
-            }
-        }
         make_dirs(&self.place.disk().join(ROOT_FOLDER))?;
         self.take_stored(ROOT_FOLDER, TAME)
     }

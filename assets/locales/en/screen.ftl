@@ -572,7 +572,7 @@ playground-raft-brief = Try `lab client n1 SET x 5`, `lab kill n1` or `lab cut n
 playground-union-brief = Try `echo more >> /mnt/union/notes` or `rm /mnt/union/readme`. The branches (the directories that are merged) are in /srv.
 playground-volume-brief = Try `lab kill server2`, then `echo hi > /mnt/gv0/new`, then `lab start server2` to watch the volume heal.
 playground-container-brief = Try `lxc-ls -f`, `lxc-start -n NAME` or `lxc-attach -n NAME`.
-playground-keys = Tab switches diagrams. Esc x resets the playground. `lab help` lists all commands.
+playground-keys = Tab switches panes. Esc x resets the playground. `lab help` lists all commands.
 playground-raft =
     Five Raft nodes, n1 to n5, replicate a key-value store. Write to it:
 

@@ -49,7 +49,7 @@ struct Args {
 
 /// `lxc-snapshot`.
 pub(super) fn snapshot(args: &[OsString]) -> ExitCode {
-    let args: Args = parse("lxc-snapshot", args);
+    let args: Args = parse("lxc-snapshot", &with_newname_option(args));
     let place = args.which.place();
     let result = check_defined(&place).and_then(|()| match (&args.restore, &args.destroy) {
         (Some(name), _) => restore(&place, name, args.newname.as_deref()),
@@ -61,6 +61,18 @@ pub(super) fn snapshot(args: &[OsString]) -> ExitCode {
         _ => take(&place, args.comment.as_deref()),
     });
     finish(&place, result)
+}
+
+/// Converts the older form `-n NAME -r SNAPSHOT NEWNAME`, which guides still use, to `-N NEWNAME`.
+fn with_newname_option(args: &[OsString]) -> Vec<OsString> {
+    match args {
+        [n, _, r, _, _]
+            if n == "-n" && r == "-r" && !args[4].as_encoded_bytes().starts_with(b"-") =>
+        {
+            [&args[..4], &["-N".into()], &args[4..]].concat()
+        }
+        _ => args.to_vec(),
+    }
 }
 
 fn directory(place: &ContainerDir) -> PathBuf {

@@ -6,7 +6,7 @@ export -f mk up
 ck lxc.wait 'lxc-wait -n c -s RUNNING -t 5'
 ck lxc.freeze-unfreeze 'lxc-freeze -n c; has FROZEN lxc-info -n c -s; lxc-unfreeze -n c'
 ck lxc.execute 'has hi lxc-execute -n s -- echo hi'
-ck lxc.snapshot 'lxc-snapshot -n s; has snap0 lxc-snapshot -n s -L; lxc-snapshot -n s -r snap0 -N back'
+ck lxc.snapshot 'lxc-snapshot -n s; has snap0 lxc-snapshot -n s -L; lxc-snapshot -n s -r snap0 -N back; lxc-snapshot -n s -r snap0 back2; test -d /var/lib/lxc/back2'
 ck lxc.autostart 'mk auto "lxc.start.auto = 1"; lxc-autostart; has RUNNING lxc-info -n auto -s'
 ck lxc.top 'has "^c " lxc-top -b'
 ck lxc.config 'is /var/lib/lxc lxc-config lxc.lxcpath'
