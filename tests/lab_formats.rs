@@ -51,7 +51,8 @@ fn lab_files_are_read_in_the_encodings_that_editors_use() {
     let windows = |text: &str| format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let utf16 = |text: &str| windows(text).encode_utf16().flat_map(u16::to_le_bytes).collect();
     let gbk = |text: &str| encoding_rs::GBK.encode(text).0.into_owned();
-    let encodings: [(&dyn Fn(&str) -> Vec<u8>, usize); 3] =
+    type Encoder<'a> = &'a dyn Fn(&str) -> Vec<u8>;
+    let encodings: [(Encoder, usize); 3] =
         [(&|text| windows(text).into_bytes(), 0), (&utf16, 0), (&gbk, 1)];
     for (encode, guesses) in encodings {
         let (_parent, folder) = write(encode(LAB), encode(TEXTS));

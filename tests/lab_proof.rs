@@ -5,22 +5,36 @@ use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 
+/// Tests one lab, which must pass, and returns the result of each case.
+fn prove(lab: &std::ffi::OsStr) -> Vec<serde_json::Value> {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_terrarium"));
+    let out = command.args(["lab", "test", "--json"]).arg(lab).output().unwrap();
+    let text = String::from_utf8_lossy(&out.stdout);
+    let proofs: Vec<serde_json::Value> =
+        text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+    let failed: Vec<_> = proofs.iter().filter(|proof| !proof["failed"].is_null()).collect();
+    let errors = String::from_utf8_lossy(&out.stderr);
+    assert!(
+        failed.is_empty() && !proofs.is_empty() && out.status.success(),
+        "{lab:?}: {failed:#?}\n{errors}"
+    );
+    proofs
+}
+
 /// Every step fails at first, passes when solved, and recognises each listed mistake.
 #[test]
 fn every_lab_is_proved_by_machine() {
-    let out = Command::new(env!("CARGO_BIN_EXE_terrarium"))
-        .args(["lab", "test", "--json"])
-        .output()
-        .unwrap();
-    let said = String::from_utf8_lossy(&out.stdout);
-    let proofs: Vec<serde_json::Value> =
-        said.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
-    let failed: Vec<_> = proofs.iter().filter(|proof| !proof["failed"].is_null()).collect();
-    assert!(
-        failed.is_empty() && out.status.success(),
-        "{failed:#?}\n{}",
-        String::from_utf8_lossy(&out.stderr)
-    );
+    let folders =
+        std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/labs")).unwrap().flatten();
+    let labs = folders.filter(|entry| entry.path().join("lab.yaml").exists());
+    let labs = std::sync::Mutex::new(labs.map(|entry| entry.file_name()).collect::<Vec<_>>());
+    // A lab spends most of its time waiting for elections and heals, so three run at once.
+    let next = || labs.lock().unwrap().pop();
+    let proofs: Vec<serde_json::Value> = std::thread::scope(|scope| {
+        let worker = || std::iter::from_fn(next).flat_map(|lab| prove(&lab)).collect::<Vec<_>>();
+        let workers = [(); 3].map(|()| scope.spawn(worker));
+        workers.into_iter().flat_map(|worker| worker.join().unwrap()).collect()
+    });
     let solved = |lab: &str| {
         proofs.iter().filter(|proof| proof["lab"] == lab && proof["case"] == "solve").count()
     };

@@ -174,7 +174,7 @@ steps:
     hints:
       - 卷的配置一旦改变，glusterd 就会通知各 brick 和客户端。
     debrief: |
-      设置和恢复选项都立即生效，不需要重新挂载。`gluster volume get gv0 all` 列出全部选项，`gluster volume info gv0` 列出修改过的选项。
+      修改选项和恢复默认值都立即生效，不需要重新挂载。`gluster volume get gv0 all` 列出全部选项，`gluster volume info gv0` 列出修改过的选项。
 
       与前几步不同，这次修改影响了写入程序，而这正是该选项的用途。
     says:

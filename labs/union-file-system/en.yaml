@@ -565,7 +565,7 @@ steps:
       kept-saw: The union is not showing stale content for {new}.
       kept-look: '`cat /srv/union/MountPoint/{new}`'
       noticed: The union shows the change in Branch-1 (ro).
-      noticed-saw: The union does not show a change in Branch-1 yet.
+      noticed-saw: No direct change to Branch-1 is visible through MountPoint yet.
       noticed-look: '`cat /srv/union/MountPoint/{middle}`'
       through-the-union: >-
         You wrote through MountPoint, so a copy in Branch-0 now hides the lower file. Change

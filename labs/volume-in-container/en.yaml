@@ -337,7 +337,7 @@ steps:
         to heal. Just start the brick instead.
     predict:
       restart:
-        ask: When the brick returns, what do you have to do for the container?
+        ask: When the brick returns, what must you do so that the container uses it again?
         options:
           nothing: nothing
           remount: mount the volume again

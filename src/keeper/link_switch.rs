@@ -210,7 +210,7 @@ impl Keeper {
         (!cut).then_some(packet)
     }
 
-    /// Writes out the messages on the lane to the called machine. Connects to that machine when
+    /// Writes out the messages on the lane to the destination. Connects to that machine when
     /// there is a message to deliver.
     async fn write_forward(
         self: Rc<Self>,
@@ -255,7 +255,7 @@ impl Keeper {
         self.report_of(&packet.message.to, Some(cause), What::Link(Link::Delivered { id }));
     }
 
-    /// Connects to the called machine and starts reading its replies.
+    /// Connects to the destination and starts reading its replies.
     async fn dial(self: &Rc<Self>, call: &Call, back: &mpsc::Sender<Packet>) -> Option<Line> {
         let address = self.listens_at(&call.dial.to)?;
         let stream = tokio::time::timeout(DIAL, TcpStream::connect(address)).await.ok()?.ok()?;
@@ -422,7 +422,7 @@ struct Call {
     lane: mpsc::WeakSender<Packet>,
 }
 
-/// A connection to the called machine.
+/// A connection to the destination.
 struct Line {
     out: Out,
     open: Rc<Cell<bool>>,

@@ -15,7 +15,7 @@ use super::stage::Stage;
 pub(super) struct Script {
     pub stage: Stage,
     pub name: &'static str,
-    /// The number of nodes that n1 is told about.
+    /// The cluster size in n1's `init` message.
     pub size: usize,
     pub run: fn(&mut Peers<'_>) -> Checked,
 }

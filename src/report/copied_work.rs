@@ -194,8 +194,8 @@ fn find_foreign_runs(grades: &mut [Grade], key: &str) {
     grades.iter_mut().zip(found).for_each(|(grade, found)| grade.doubts.extend(found));
 }
 
-/// Finds the student numbers from which these seeds derive. Tries every number that differs only in
-/// its last digits from the number of a student in the class.
+/// Finds the student numbers from which these seeds derive. For each student number in the class,
+/// tries all variations of its last digits.
 fn numbers_of(seeds: &BTreeSet<u64>, key: &str, class: &[Grade]) -> HashMap<u64, String> {
     let like = |grade: &Grade| {
         let (same, last) =

@@ -211,7 +211,8 @@ impl Shell {
         !self.unheard && self.prompt().is_some_and(|typed| typed.is_empty())
     }
 
-    /// Returns whether a key pressed now would start a new line. Returns false shortly after
+    /// Returns whether the next key would be the first character of a command line. Returns false
+    /// shortly after
     /// another key, because a fast typist is ahead of the echo and other output can be mistaken for
     /// the echo. Returns true before the first prompt appears.
     pub fn begins(&self, now: u64) -> bool {

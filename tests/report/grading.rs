@@ -273,7 +273,8 @@ fn each_student_has_one_row() {
     }
 }
 
-/// Each hint costs a tenth, and a step that the program demonstrated earns nothing.
+/// Each hint costs 10% of the step's points, and a step that the program demonstrated earns
+/// nothing.
 #[test]
 fn hints_and_demonstrations_cost_points() {
     let class = Class::new();
