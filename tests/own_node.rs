@@ -162,12 +162,12 @@ fn a_watched_cluster_survives_the_loss_of_its_leader() {
     });
     let script = r#"
         request() { until for n in n1 n2 n3; do lab client $n "$@" 2>/dev/null && return; done; do :; done; }
-        request SET x 5
+        lab nodes 3; request SET x 5
         old=$(lab status | awk '$2 == "leader" { print $1; exit }')
         lab kill $old; request GET x; lab start $old
         until lab log $old | grep -q 'GET x'; do request GET x >/dev/null; done
         pgrep -fc '^python3 raft.py'"#;
-    let mut run = home.terrarium(["run", "--world", "own-node", "--nodes", "3", "--"]);
+    let mut run = home.terrarium(["run", "--world", "own-node", "--"]);
     run.args(["timeout", "120", "bash", "-c", script]).env("TERRARIUM_OWN_NODE", setup.to_string());
     let output = run.output().unwrap();
     assert_eq!(out(&output), "OK\n5\n3\n", "{}", err(&output));

@@ -32,6 +32,12 @@ pub(super) enum Rpc {
     Other,
 }
 
+impl Rpc {
+    pub fn is_request(&self) -> bool {
+        matches!(self, Self::PreVote | Self::Vote { .. } | Self::Append(_))
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Append {
     pub term: i64,

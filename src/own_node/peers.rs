@@ -77,6 +77,11 @@ impl<'a> Peers<'a> {
             for _ in 0..self.cluster.outbox.len() {
                 let Some(sent) = self.cluster.outbox.pop_front() else { break };
                 let rpc = self.dialect.parse(&sent);
+                // n2 alone makes a majority with n1, so requests to the other peers are dropped.
+                // Pre-votes are still granted by all, because a cluster of five needs two of them.
+                if rpc.is_request() && rpc != Rpc::PreVote && sent.packet.dest != "n2" {
+                    continue;
+                }
                 match &rpc {
                     Rpc::PreVote if self.allow_elections => self.accept(&sent)?,
                     Rpc::Vote { term } => self.campaign_term = self.campaign_term.max(*term),
@@ -180,9 +185,7 @@ impl<'a> Peers<'a> {
     pub fn next_campaign(&mut self, above: i64) -> Checked<Option<(Sent, i64)>> {
         self.allow_elections = true;
         self.wait(PATIENCE, |_, sent, rpc| match rpc {
-            Rpc::Vote { term } if term > above && sent.packet.dest == "n2" => {
-                Ok(Some((sent.clone(), term)))
-            }
+            Rpc::Vote { term } if term > above => Ok(Some((sent.clone(), term))),
             Rpc::Append(_) => Err(Finding::new(Severity::Safety, "majority-vote")),
             _ => Ok(None),
         })
@@ -214,7 +217,7 @@ impl<'a> Peers<'a> {
                 peers.accept(sent)?;
             }
             seen += 1;
-            Ok((seen > 6 && peers.cluster.now > earliest).then_some(()))
+            Ok((seen > 3 && peers.cluster.now > earliest).then_some(()))
         });
         observed.map(drop)
     }

@@ -292,7 +292,10 @@ impl Suite<'_> {
             match record {
                 Record::Input(sent) => messages.push(line(sent)),
                 Record::Restart(node) => messages.push(format!("{node} restart")),
-                // Scripted peers receive every message. Repeated heartbeats are listed once.
+                // n2 is the only scripted peer that receives requests.
+                Record::Output(sent)
+                    if sent.packet.dest != "n2" && self.dialect.parse(sent).is_request() => {}
+                // Repeated heartbeats are listed once.
                 Record::Output(sent) if self.is_scripted => {
                     let line = line(sent);
                     let is_repeated = messages
