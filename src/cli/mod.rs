@@ -100,7 +100,10 @@ pub fn main() -> ExitCode {
     if opens && !is_shim() && std::env::var_os("TERRARIUM_WORLD").is_some() {
         return fail("", &texts().get("inside-already"), 2);
     }
-    if args.get(1).is_none_or(|word| word == "run" || word == "screen") && !is_shim() {
+    if args.get(1).is_none_or(|word| {
+        ["run", "screen", "doctor", "playground"].iter().any(|verb| word == verb)
+    }) && !is_shim()
+    {
         announce_local_storage();
     }
     if args.len() == 3 && args[1] == "help" {

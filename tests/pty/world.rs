@@ -175,8 +175,8 @@ fn a_lab_can_be_presented_and_recorded() {
     let file = folder.path().join("lecture.cast");
     let mut session =
         Session::start(&["demo", "election", "--record", file.to_str().expect("a name")]);
-    session.resize(100, 30).sees("Who is the leader now?").sees("server1:~#");
-    press_next(&mut session).sees("All others name it as their leader.");
+    session.resize(100, 30).sees("Which node is the leader now?").sees("server1:~#");
+    press_next(&mut session).sees("name it as their leader.");
     press_next(&mut session).sees("SET").sees("OK\nroot@server1:~#");
     session.types("echo my own\r").sees("\nmy own\nroot@server1:~#").sees("PgDn check");
     press_next(&mut session).sees("PgDn next step");
@@ -202,7 +202,7 @@ fn a_shared_lecture_can_be_replayed() {
     session
         .types(&format!("{PROGRAM} demo election; echo le''ft\r"))
         .resize(100, 30)
-        .sees("Who is the leader now?")
+        .sees("Which node is the leader now?")
         .sees("server1:~#");
     session.types("echo my own\r").sees("\nmy own\nroot@server1:~#");
     session
