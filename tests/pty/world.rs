@@ -176,7 +176,7 @@ fn a_lab_can_be_presented_and_recorded() {
     let mut session =
         Session::start(&["demo", "election", "--record", file.to_str().expect("a name")]);
     session.resize(100, 30).sees("Which node is the leader now?").sees("server1:~#");
-    press_next(&mut session).sees("name it as their leader.");
+    press_next(&mut session).sees("report this node as their leader.");
     press_next(&mut session).sees("SET").sees("OK\nroot@server1:~#");
     session.types("echo my own\r").sees("\nmy own\nroot@server1:~#").sees("PgDn check");
     press_next(&mut session).sees("PgDn next step");
