@@ -156,6 +156,8 @@ pub struct Connection {
     is_flush_scheduled: AtomicBool,
     /// True if the brick's `auth.*` options refused the last handshake.
     refused: AtomicBool,
+    /// True while the brick has accepted the connection but has not answered the handshake.
+    handshaking: AtomicBool,
     owner: Option<Weak<dyn Owner>>,
     words: Queue<(usize, Word)>,
     kicked: (Mutex<bool>, Condvar),
@@ -203,6 +205,7 @@ impl Connection {
             lease_users: RwLock::default(),
             is_flush_scheduled: AtomicBool::new(false),
             refused: AtomicBool::new(false),
+            handshaking: AtomicBool::new(false),
             owner,
             words,
             kicked: <_>::default(),
@@ -222,6 +225,7 @@ impl Connection {
         let mut pause = SOON;
         while !self.ended.load(Relaxed) {
             if let Ok(stream) = locate().and_then(|at| TcpStream::connect_timeout(&at, PATIENCE)) {
+                self.handshaking.store(true, Relaxed);
                 // The cause of the disconnection does not matter: reconnect in any case.
                 if self.converse(stream).is_err() && self.epoch() > 0 {
                     pause = SOON;
@@ -333,6 +337,7 @@ impl Connection {
         self.epoch.store(epoch, Relaxed);
         early.into_iter().for_each(|message| self.heard(message, Bytes::new()));
         self.lease.lock().answered(ticket, *may_cache, Instant::now());
+        self.handshaking.store(false, Relaxed);
         self.relinked.notify_all();
         let _ = self.words.send((self.number, Word::Up));
         while !self.ended.load(Relaxed) {
@@ -394,7 +399,12 @@ impl Connection {
         self.refused.load(Relaxed)
     }
 
+    pub(super) fn is_handshaking(&self) -> bool {
+        self.handshaking.load(Relaxed)
+    }
+
     fn down(&self) {
+        self.handshaking.store(false, Relaxed);
         self.lease.lock().abandon();
         let was_up = {
             let mut link = self.link.lock();

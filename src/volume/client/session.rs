@@ -21,7 +21,7 @@ use crate::volume::gfid::Gfid;
 use crate::volume::hosts;
 use crate::volume::options::Settings;
 use crate::volume::replicate::Shape;
-use crate::volume::rpc::{Fop, Hello};
+use crate::volume::rpc::{Fop, Hello, LEASE};
 use crate::volume::xattr::Kind;
 use crate::world::{Reporter, What};
 
@@ -229,7 +229,13 @@ impl Session {
         let graph = self.files.graph();
         let is_complete = || graph.sets.iter().all(|set| set.wire.up() == set.shape.all());
         until(patience, || is_complete() || self.is_refused());
-        graph.sets.iter().all(|set| set.ready().is_ok())
+        // A brick delays the handshake while it waits for another mount's lease to expire.
+        let has_quorum = || graph.sets.iter().all(|set| set.ready().is_ok());
+        let is_handshaking = || {
+            self.links.lock().by_brick.values().any(|(_, connection)| connection.is_handshaking())
+        };
+        until(LEASE, || has_quorum() || !is_handshaking());
+        has_quorum()
     }
 
     /// Returns a path of an inode, or `<gfid:…>` if none is known.
