@@ -309,6 +309,9 @@ impl Suite<'_> {
                 Record::Output(_) => {}
             }
         }
+        if self.is_scripted {
+            messages = without_repeated_heartbeats(messages);
+        }
         let mut stderr = Vec::new();
         for (node, text) in self.cluster.take_stderr().iter().enumerate() {
             let lines = text.lines().skip(text.lines().count().saturating_sub(SHOWN_STDERR));
@@ -330,4 +333,19 @@ impl Suite<'_> {
             ),
         }
     }
+}
+
+/// Lists a request of n1 and its reply once if the same pair repeats.
+fn without_repeated_heartbeats(messages: Vec<String>) -> Vec<String> {
+    let mut kept: Vec<String> = Vec::new();
+    for message in messages {
+        kept.push(message);
+        if let [.., first, reply, second, same_reply] = &kept[..]
+            && first.starts_with("n1 >")
+            && (first, reply) == (second, same_reply)
+        {
+            kept.truncate(kept.len() - 2);
+        }
+    }
+    kept
 }
