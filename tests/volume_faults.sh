@@ -13,13 +13,19 @@ finish() {
     touch stop calm; [ -s failures ] || exit 0
     head -20 failures >&2; tail -20 faults >&2; tail /var/log/glusterfs/*rebalance.log >&2; exit 1
 }
-# retry COMMAND: repeats a command that faults may make fail, for up to two minutes.
+# retry COMMAND: repeats a command that faults may make fail. A migration needs all its bricks, so
+# continuous faults can starve it. After a minute the faults pause, and the command must succeed.
 retry() {
-    local deadline=$((SECONDS + 120))
+    local start=$SECONDS
     until "$@" > out 2>&1; do
-        [ $SECONDS -lt $deadline ] || { fail "timed out: $*: $(cat out)"; finish; }
+        [ $((SECONDS - start)) -lt 180 ] || { fail "timed out: $*: $(cat out)"; finish; }
+        if [ $((SECONDS - start)) -ge 60 ]; then
+            [ -e paused ] || echo "$SECONDS paused for: $*" | tee paused
+            g volume heal vol > /dev/null 2>&1
+        fi
         sleep .3
     done
+    rm -f paused
 }
 
 # check MOUNT NAME: reads a file, and records a violation. Fails if the file is unavailable.
@@ -57,6 +63,7 @@ faults() {
     RANDOM=$seed
     until [ -e calm ]; do
         sleep 1.$((RANDOM % 10)); read -r set < newest
+        [ ! -e paused ] || continue
         server=server$((RANDOM % 3 + 1)) set=$((set - RANDOM % 2)) process=
         case $((RANDOM % 6)) in
             0|1) set -- kill $server:/data/set$set ;;
