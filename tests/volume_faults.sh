@@ -82,12 +82,17 @@ faults() {
 is_done() { "$@" > status && ! grep -q 'in progress' status; }
 has_set() { g volume info vol | grep -q "/data/set$1\$"; }
 grow() { has_set $1 || g volume add-brick vol $(bricks $1) force; }
+# shrink SET: takes the next step in removing a set, and succeeds once it is gone. The commit is
+# tried before `start`, which would run a completed migration again.
 shrink() {
     has_set $1 || return 0
+    if g volume remove-brick vol $(bricks $1) status > status; then
+        grep 'in progress' status && return 1
+        grep -q failed status && g volume remove-brick vol $(bricks $1) stop
+        g volume remove-brick vol $(bricks $1) commit && return 0
+    fi
     g volume remove-brick vol $(bricks $1) start
-    is_done g volume remove-brick vol $(bricks $1) status || return 1
-    grep -q failed status && g volume remove-brick vol $(bricks $1) stop
-    g volume remove-brick vol $(bricks $1) commit
+    return 1
 }
 is_healed() { g volume heal vol; [ $(g volume heal vol info | grep -c 'entries: 0$') = 3 ]; }
 

@@ -419,7 +419,8 @@ option auth.allow 192.0.2.*; soon bash -c '! cat a/f'
 no mnt b; grep -q 'Authentication failed' err
 option auth.allow 127.0.0.1; soon cat a/f
 option cluster.quorum-type fixed; option cluster.quorum-count 3
-soon grep -q 'quorum-count = 3' a/.meta/graphs/active/gv0-replicate-0/private
+# Without a glusterd, a mount learns of a new definition from the replies to its requests.
+soon bash -c "touch a/f; grep -q 'quorum-count = 3' a/.meta/graphs/active/gv0-replicate-0/private"
 kill_brick 2; no touch a/g
 "#;
     run((3, 3), &[], &[], script);

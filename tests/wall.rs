@@ -511,7 +511,7 @@ fn unsafe_working_folders_are_refused() {
             .terrarium(["run", "--see", hidden.to_str().unwrap(), "--", "true"])
             .output()
             .unwrap();
-        assert!(err(&seen).contains("/.ssh, including keys"), "{who:?}: {}", err(&seen));
+        assert!(err(&seen).contains("/.ssh, including private keys"), "{who:?}: {}", err(&seen));
     }
 }
 

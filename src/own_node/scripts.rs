@@ -262,10 +262,10 @@ fn apply_once(peers: &mut Peers<'_>) -> Checked {
     for _ in 0..2 {
         let read = peers.request(json!({ "type": "read", "key": 0 }))?;
         report_if(peers.complete(read)?["value"] == 3, Safety, "apply-once")?;
+        let replies = peers.replies_to(succeeding);
+        report_if(replies.iter().any(|reply| reply["code"] == 22), Safety, "apply-once")?;
     }
-    let replies = peers.replies_to(succeeding);
-    report_if(replies.iter().any(|reply| reply["code"] == 22), Safety, "apply-once")?;
-    report_if(replies.len() > 1, Deviation, "repeated-reply")
+    report_if(peers.replies_to(succeeding).len() > 1, Deviation, "repeated-reply")
 }
 
 fn persist_vote(peers: &mut Peers<'_>) -> Checked {
