@@ -5,7 +5,8 @@
 //! | `/`, with `/home`, `/opt` and new folders | stored in the world's folder |
 //! | `/usr` `/bin` `/lib…` `/sys`, the entries of `/opt` | the host's, recursively read-only |
 //! | `/etc` `/var` `/usr/sbin` `/sbin` | the host's, under a writable overlayfs layer |
-//! | `/var/lib/lxc` `/var/lib/glusterd` `/data` `/mnt` `/srv` `/root` | stored, each a mount |
+//! | `/data` `/mnt` `/srv` `/root` | stored, each a mount |
+//! | `/var/lib/lxc` `/var/lib/glusterd` `/var/log/glusterfs` | stored, each a mount |
 //! | `/tmp` `/run` `/dev` `/dev/shm` | new and private |
 //! | `/proc` | for the world's own PID namespace |
 //! | `/sys/fs/cgroup/…` | for root, the world's own cgroups (see [`cgroup`]) |
@@ -74,7 +75,9 @@ const STORED: &[(&str, &str, u64)] = &[
     ("keeper", "/run/terrarium/world", TAME),
     ("home", "/root", TAME),
     ("lxc", "/var/lib/lxc", libc::MOUNT_ATTR_NODEV),
+    // These two also cover the state and the logs of a GlusterFS that is installed on the host.
     ("glusterd", "/var/lib/glusterd", TAME),
+    ("log", "/var/log/glusterfs", TAME),
     ("data", "/data", libc::MOUNT_ATTR_NODEV),
     ("mnt", "/mnt", libc::MOUNT_ATTR_NODEV),
     ("srv", "/srv", libc::MOUNT_ATTR_NODEV),

@@ -154,8 +154,9 @@ impl Place {
         fs::create_dir_all(self.dir.join("root"))
             .when(|| format!("creating {}/root", self.dir.display()))?;
         // A temporary world keeps its changes to /etc and /var in memory.
-        let layers = ["layers", "glusterd"].into_iter().filter(|_| !self.is_passing());
-        for name in layers.chain(["keeper", "lxc", "data", "mnt", "srv", "home"]) {
+        let layers = ["layers"].into_iter().filter(|_| !self.is_passing());
+        for name in layers.chain(["keeper", "lxc", "glusterd", "log", "data", "mnt", "srv", "home"])
+        {
             let path = self.disk().join(name);
             fs::create_dir_all(&path).when(|| format!("creating {}", path.display()))?;
         }
