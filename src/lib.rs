@@ -17,6 +17,7 @@
 //! * [`sandbox`] creates the namespaces that isolate a world from the host.
 //! * [`keeper`] is the world's supervisor process. It owns the processes, links and journal.
 //! * `own_node` tests a Raft node that a student has written.
+//! * `real` runs labs on real GlusterFS, LXC and etcd.
 //! * [`lab`] loads labs from YAML and checks their steps.
 //! * [`i18n`] has the translations, `files` reads and writes users' files, and `settings` stores
 //!   their preferences.
@@ -39,6 +40,7 @@ pub mod keeper;
 pub mod lab;
 mod own_node;
 pub mod raft;
+mod real;
 pub mod report;
 pub mod sandbox;
 mod settings;

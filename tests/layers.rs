@@ -24,6 +24,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("sandbox", &["world"]),
     ("keeper", &["sandbox", "world"]),
     ("own_node", &["world", "raft"]),
+    ("real", &["world", "sandbox", "keeper", "lab", "raft", "volume", "container"]),
     ("lab", &["world", "raft", "union", "volume"]),
     ("diagram", &["world", "lab", "raft", "union", "volume", "container"]),
     ("settings", &["world", "diagram"]),

@@ -20,7 +20,7 @@ pub use message::Message;
 macro_rules! catalog {
     ($tag:literal) => {
         catalog!($tag: "common" "screen" "report" "cli" "doctor" "world" "raft" "lab"
-            "union" "volume" "gluster" "container" "machines" "own-node")
+            "union" "volume" "gluster" "container" "machines" "own-node" "real" "hosts" "etcd")
     };
     ($tag:literal: $($area:literal)*) => {
         concat!($(include_str!(concat!("../../assets/locales/", $tag, "/", $area, ".ftl"))),*)

@@ -1,0 +1,1 @@
+# Real machines: the hosts file, the checks before a run, and the clean-up.
