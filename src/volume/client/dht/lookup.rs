@@ -63,6 +63,17 @@ impl Files {
         dir: Gfid,
         name: &Bytes,
     ) -> Result<Found, i32> {
+        self.find_except(graph, layout, (dir, name), vec![])
+    }
+
+    /// Like `find`, but skips the copies that a migration has left of the files in `deleted`.
+    fn find_except(
+        &self,
+        graph: &Graph,
+        layout: &Layout,
+        (dir, name): (Gfid, &Bytes),
+        mut deleted: Vec<Gfid>,
+    ) -> Result<Found, i32> {
         let hashed = layout.find(hash::of_name(name));
         let others = (0..graph.sets.len()).filter(|set| Some(*set) != hashed);
         let mut order: Vec<usize> = hashed.into_iter().chain(others).collect();
@@ -80,8 +91,15 @@ impl Files {
                     });
                 }
                 Ok(inode) if inode.migration.is_some() => {
-                    migration::settle(graph, inode.gfid)?;
-                    return Err(libc::ESTALE);
+                    match migration::settle(graph, inode.gfid) {
+                        // That file was deleted, but a rename may have given its name to another.
+                        Err(libc::ENOENT) if !deleted.contains(&inode.gfid) => {
+                            deleted.push(inode.gfid);
+                            return self.find_except(graph, layout, (dir, name), deleted);
+                        }
+                        Err(libc::ENOENT) => {}
+                        outcome => return outcome.and(Err(libc::ESTALE)),
+                    }
                 }
                 Ok(link) if is_hashed => {
                     has_link = true;

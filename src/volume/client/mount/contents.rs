@@ -152,7 +152,7 @@ impl Fs {
         }
         let gfid = self.gfid(ino)?;
         self.0.buffers.drain(gfid);
-        self.0.session.files.read(gfid, offset, size)
+        self.0.session.files.read(gfid, offset, size).map_err(stale)
     }
 
     pub(super) fn write_file(

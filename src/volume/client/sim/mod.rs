@@ -7,6 +7,7 @@
 //! the brick ran the request) and a client may die.
 
 mod history;
+mod races;
 mod scenario;
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
@@ -75,6 +76,8 @@ struct Client {
     /// False while the client is unmounted, and after it has died.
     is_present: bool,
     is_dead: bool,
+    /// True while the client does not run until no other client can.
+    is_stalled: bool,
 }
 
 struct State {
@@ -232,6 +235,11 @@ impl Sim {
         self.leave(client);
     }
 
+    /// Suspends a client until all other clients have ended or are waiting for it.
+    pub fn stall(&self, client: usize) {
+        self.state.lock().clients[client].is_stalled = true;
+    }
+
     pub fn is_dead(&self, client: usize) -> bool {
         self.state.lock().clients[client].is_dead
     }
@@ -331,9 +339,8 @@ impl Sim {
             self.changed.wait_while(&mut state, |state| !state.clients.iter().all(is_asleep));
             self.distribute_mail(&mut state);
             let is_answered = |own: &Client| {
-                own.waits_for
-                    .as_ref()
-                    .is_some_and(|ids| ids.iter().all(|id| own.answers.contains_key(id)))
+                let ids = own.waits_for.as_ref().filter(|_| !own.is_stalled);
+                ids.is_some_and(|ids| ids.iter().all(|id| own.answers.contains_key(id)))
             };
             let clients = 0..state.clients.len();
             let runnable: Vec<usize> =
@@ -344,6 +351,10 @@ impl Sim {
             let busy: Vec<_> =
                 links.filter(|(c, b)| !state.clients[*c].links[*b].queue.is_empty()).collect();
             if runnable.is_empty() && busy.is_empty() {
+                if let Some(stalled) = state.clients.iter_mut().find(|own| own.is_stalled) {
+                    stalled.is_stalled = false;
+                    continue;
+                }
                 if state.clients.iter().all(|own| !own.is_running) {
                     return is_live;
                 }

@@ -22,15 +22,15 @@ use crate::volume::rpc::Iatt;
 
 /// Clients 0 and 1 are the mounts under test. The last client prepares the volume and checks the
 /// result, without faults.
-const PROCESSES: [&str; 5] = ["fuse", "fuse", "glustershd", "rebalance", "fuse"];
+pub(super) const PROCESSES: [&str; 5] = ["fuse", "fuse", "glustershd", "rebalance", "fuse"];
 const HEALER: usize = 2;
-const WORKER: usize = 3;
+pub(super) const WORKER: usize = 3;
 const CHECKER: usize = 4;
 
 /// The number of files that both mounts write and read.
-const FILES: u64 = 4;
+pub(super) const FILES: u64 = 4;
 
-fn make(files: &Files, name: &str, rng: &mut StdRng) -> Result<Gfid, i32> {
+pub(super) fn make(files: &Files, name: &str, rng: &mut StdRng) -> Result<Gfid, i32> {
     let iatt = Iatt { mode: libc::S_IFREG | 0o644, ..Iatt::default() };
     // Handles with one prefix share a directory, which keeps the bricks small.
     let node = iatt.node(Gfid((rng.random::<u128>() >> 16).to_be_bytes()), Bytes::new(), vec![]);
@@ -49,7 +49,7 @@ fn read(files: &Files, name: &str) -> Result<u64, i32> {
 }
 
 /// Returns 1 if a name exists and 0 if it does not.
-fn exists(files: &Files, name: &str) -> Result<u64, i32> {
+pub(super) fn exists(files: &Files, name: &str) -> Result<u64, i32> {
     match files.lookup(Gfid::ROOT, &Bytes::from(name.to_owned())) {
         Ok(_) => Ok(1),
         Err(libc::ENOENT) => Ok(0),
@@ -119,7 +119,7 @@ fn heal_round(files: &Files, choice: Option<Choice>) -> usize {
     count
 }
 
-fn migrate(files: &Files) -> Result<(), i32> {
+pub(super) fn migrate(files: &Files) -> Result<(), i32> {
     let graph = files.graph();
     let own = vec![true; graph.sets.len()];
     Walk { files, graph: &graph, mode: DefragMode::RemoveBrick, own }.run(&mut |_| {})
@@ -149,7 +149,7 @@ fn alone(sim: &Sim, task: impl FnOnce() + Send) {
 }
 
 /// Creates the shared files, each with the value 0.
-fn prepare(sim: &Arc<Sim>, volume: &Volume, count: u64, rng: &mut StdRng) {
+pub(super) fn prepare(sim: &Arc<Sim>, volume: &Volume, count: u64, rng: &mut StdRng) {
     let files = sim.files(CHECKER, volume);
     alone(sim, || {
         for name in (0..count).map(|n| format!("f{n}")) {
@@ -248,7 +248,7 @@ fn check_bricks(seed: u64, sim: &Sim) {
 }
 
 /// Returns the seeds to try: `count` of them, or those in `$SEEDS`, such as `7` or `1..500`.
-fn seeds(count: u64) -> std::ops::Range<u64> {
+pub(super) fn seeds(count: u64) -> std::ops::Range<u64> {
     let Ok(text) = std::env::var("SEEDS") else { return 0..count };
     match text.split_once("..") {
         Some((first, end)) => first.parse().unwrap()..end.parse().unwrap(),
