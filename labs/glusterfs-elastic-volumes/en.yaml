@@ -67,7 +67,7 @@ steps:
       moved-look: '`gluster volume rebalance gv0 status`'
       received: The brick of server4 stores some of the files.
       received-saw: That brick has none of the {fruit} files yet.
-      received-look: '`ssh server4 ls -l /data/brick1/gv0`'
+      received-look: '`gluster volume rebalance gv0 status`'
       writer: The writer has had no errors, and no number is missing from its file.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'

@@ -82,6 +82,7 @@ steps:
         done: &moved {seen: [{volume: {moved: {volume: gv0}}}], as: moved}
       - {look: gluster volume rebalance gv0 status, after: *moved}
       - look: ssh server4 ls /data/brick1/gv0
+        done: {seen: [{typed: {line: '*server4 *ls *', status: 0}}]}
     predict:
       - id: share
         options: [none, some, all]
@@ -90,7 +91,11 @@ steps:
     checks:
       - *four
       - *moved
-      - shell: {run: "lab on server4 find /data/brick1/gv0 -maxdepth 1 -name '{fruit}*' -size +0 | grep ."}
+      # The new brick may have any path.
+      - shell:
+          run: |
+            brick=$(gluster volume info gv0 | sed -n 's/^Brick[0-9]*: server4://p' | head -n 1)
+            lab on server4 find "$brick" -maxdepth 1 -name '{fruit}*' -size +0 | grep .
         as: received
       - *undisturbed
     mistakes:

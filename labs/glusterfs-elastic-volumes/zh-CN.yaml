@@ -52,7 +52,7 @@ steps:
       moved-look: '`gluster volume rebalance gv0 status`'
       received: server4 的 brick 分到了一部分文件。
       received-saw: 该 brick 上还没有任何 {fruit} 文件。
-      received-look: '`ssh server4 ls -l /data/brick1/gv0`'
+      received-look: '`gluster volume rebalance gv0 status`'
       writer: 写入程序没有遇到错误，写下的数字也没有缺失。
       writer-saw: 有写入失败，或者 /mnt/gv0/counter 不完整。
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'

@@ -385,10 +385,14 @@ steps:
             - not: &alive2 {process: {who: 'server2:/data/brick1/gv1', is: up}}
             - &written
               any:
+                # The disk of a model server can be read directly, even while the server is down. A
+                # real server still answers, because `lab kill` ends only its daemons.
                 - &missed1
                   shell:
-                    run: >-
-                      getfattr -e hex -n trusted.afr.gv1-client-0 /run/terrarium/world/servers/server2/data/brick1/gv1/{note} | grep '=0x0*[1-9a-f]'
+                    run: |
+                      file=/data/brick1/gv1/{note}; disk=/run/terrarium/world/servers/server2
+                      if [ -d $disk ]; then file=$disk$file; else on='lab on server2'; fi
+                      $on getfattr -e hex -n trusted.afr.gv1-client-0 $file | grep '=0x0*[1-9a-f]'
                 - &missed2
                   shell:
                     run: getfattr -e hex -n trusted.afr.gv1-client-1 /data/brick1/gv1/{note} | grep '=0x0*[1-9a-f]'
@@ -504,7 +508,13 @@ steps:
           - file: {path: '/data/brick1/gv1/{note}', on: server1, equal: '{m}'}
           - file: {path: '/data/brick1/gv1/{note}', on: server2, equal: '{m}'}
           # Healing preserves the time of the write, which was before server1 restarted.
-          - not: &rewritten {shell: {run: 'cd /run/terrarium/world/servers/server2; for f in /data/brick1/gv1/{note} data/brick1/gv1/{note}; do [ $f -nt /run/gluster/vols/gv1/server1-data-brick1-gv1.pid ] || exit 1; done'}}
+          - not: &rewritten
+              shell:
+                run: |
+                  restart=$(date -r /run/gluster/vols/gv1/server1-data-brick1-gv1.pid +%s%N) || exit 1
+                  for s in server1 server2; do
+                    [ "$(lab on $s date -r /data/brick1/gv1/{note} +%s%N)" -gt $restart ] || exit 1
+                  done
         as: equal
     mistakes:
       - *deleted

@@ -318,6 +318,7 @@ steps:
   # One write, traced through the translators to three disks.
   - id: path
     points: 15
+    model_only: slow_motion
     setup: [*wipe, *pool]
     do:
       - type: gluster volume create gv1 replica 3 server1:/data/brick2/gv1 server2:/data/brick2/gv1 server3:/data/brick2/gv1

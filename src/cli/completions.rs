@@ -8,7 +8,7 @@ use clap::{Arg, Command, CommandFactory, Parser};
 use clap_complete::Shell;
 
 use super::{
-    demo, doctor, enter, export, grade, labs, moment, node, raft, report, run, screen, worlds,
+    demo, doctor, enter, export, grade, labs, moment, node, raft, real, report, run, screen, worlds,
 };
 use crate::tools::args::{language, parse, translated};
 use crate::tools::output::{fail, say, texts};
@@ -60,6 +60,7 @@ fn program() -> Command {
         labs::Args::command(),
         raft::Args::command(),
         export::Args::command(),
+        real::Args::command(),
         screen::PlaygroundArgs::command(),
         node::Arguments::command(),
         crate::tools::gluster::glusterfsd::BrickArguments::command(),

@@ -2,6 +2,7 @@
 //! world is a different program; see [`crate::tools::lab`].
 
 mod person;
+mod real;
 mod record;
 
 use std::collections::BTreeMap;
@@ -87,7 +88,7 @@ struct Test {
     #[arg(long, requires = "lab")]
     step: Option<String>,
     /// Simulate a student who uses the real screen and makes common mistakes.
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["real", "hosts"])]
     as_person: bool,
     /// The terminal size for --as-person.
     #[arg(long, value_name = "COLUMNSxROWS", default_value = "120x40", value_parser = size)]
@@ -106,6 +107,8 @@ struct Test {
     /// Run the test again whenever a file of your lab is saved.
     #[arg(long, requires = "lab")]
     watch: bool,
+    #[command(flatten)]
+    machines: super::real::Options,
 }
 
 fn size(text: &str) -> Result<(u16, u16), String> {
@@ -289,6 +292,15 @@ fn test(labs: &[Arc<Lab>], how: &Test, folder: Option<&Path>) -> ExitCode {
         Ok(step) => step.map(|step| step.id.as_str()),
         Err(why) => return fail("lab test", &why, 2),
     };
+    if how.machines.is_real() {
+        return real::test(labs, how, step);
+    }
+    if let ([lab], Some(_)) = (labs, &how.lab)
+        && lab.is_real_only
+    {
+        return fail("lab test", &tr!("real-only", lab = lab.id), 2);
+    }
+    let labs: Vec<_> = labs.iter().filter(|lab| !lab.is_real_only).cloned().collect();
     let test = |(round, lab): (u32, &Arc<Lab>)| {
         let how = &Test { seed: how.seed.wrapping_add(round.into()), ..how.clone() };
         match is_inside() {

@@ -21,6 +21,7 @@ mod labs;
 mod moment;
 mod node;
 mod raft;
+mod real;
 mod report;
 mod run;
 mod screen;
@@ -56,6 +57,8 @@ const VERBS: &[(&str, Verb, &str)] = &[
     ("grade", grade::main, "grade submissions"),
     ("lab", labs::main, "list, create, lint and test labs"),
     ("raft", raft::main, "write and test your own Raft node"),
+    ("real", real::main, "clean up the hosts after a lab on real machines"),
+    ("real-exec", real::exec, ""),
     ("export", export::main, "write the homework as a script for a real machine"),
     ("node", node::main, "run one Raft node manually"),
     ("brick", tools::gluster::glusterfsd::brick, "run one brick of a volume manually"),
@@ -96,6 +99,9 @@ pub fn main() -> ExitCode {
         let words: Vec<_> = args.drain(1..args.len().min(3)).collect();
         Settings::load().speak(parse::<GlobalOptions>("terrarium", &words).lang);
     }
+    if !is_shim() {
+        expand_real_options(&mut args);
+    }
     let opens = args.get(1).is_none_or(|word| OUTSIDE.iter().any(|verb| *verb == word));
     if opens && !is_shim() && std::env::var_os("TERRARIUM_WORLD").is_some() {
         return fail("", &texts().get("inside-already"), 2);
@@ -117,6 +123,20 @@ pub fn main() -> ExitCode {
     match verb.or_else(|| tools::find(word)) {
         Some(run) => run(&args[2..]),
         None => other(word),
+    }
+}
+
+/// The commands that read the progress of the labs, and can therefore follow `--real`.
+const USE_PROGRESS: [&str; 3] = ["report", "explain", "submit"];
+
+/// Handles `--real` and `--hosts` in front of a command. On their own, they open the screen.
+fn expand_real_options(args: &mut Vec<OsString>) {
+    let word = |index: usize| args.get(index).and_then(|word| word.to_str()).unwrap_or_default();
+    if word(1) == "--real" && USE_PROGRESS.contains(&word(2)) {
+        real::select();
+        args.remove(1);
+    } else if ["--real", "--hosts", "--yes"].contains(&word(1).split('=').next().unwrap_or("")) {
+        args.insert(1, "screen".into());
     }
 }
 
@@ -173,4 +193,6 @@ const EXAMPLES: &str = "  terrarium
   terrarium run --nodes 3 -- redis-cli -h n1 SET x 5
   terrarium enter
   terrarium --lang zh-CN
+  terrarium --real
+  terrarium --hosts FILE
 ";

@@ -18,8 +18,10 @@ use crate::tui::{Demo, Gone, run, run_playground, shared_moment};
 #[command(name = "terrarium screen")]
 pub(super) struct Args {
     /// If this host does not allow namespaces, run Raft labs directly on loopback addresses.
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["real", "hosts"])]
     loopback: bool,
+    #[command(flatten)]
+    machines: super::real::Options,
     /// Restart this lab in presentation mode, or replay the journal in this folder.
     #[arg(long, value_name = "LAB", num_args = 0..=1, hide = true)]
     demo: Option<Option<String>>,
@@ -42,6 +44,9 @@ pub(super) struct Args {
 
 pub fn main(words: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium screen", words);
+    if args.machines.is_real() {
+        return super::real::screen(&args.machines);
+    }
     // `--demo` without a value means that any world will do, so open the playground.
     let playground = args.playground || args.demo == Some(None);
     let lab = args.demo.flatten();

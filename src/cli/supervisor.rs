@@ -57,6 +57,10 @@ fn watched_node(lab: &str) -> Option<Setup> {
     Setup::of_environment().filter(|_| lab == crate::tui::playground::ID)
 }
 
+fn is_real_only(lab: &str) -> bool {
+    Course::of_environment().is_ok_and(|course| course.lab(lab).is_some_and(|it| it.is_real_only))
+}
+
 /// Runs the supervisor and passes `args` to the screen. With `loopback`, Raft labs may run directly
 /// on the host if namespaces are unavailable.
 pub fn main(args: &[OsString], loopback: bool) -> ExitCode {
@@ -145,6 +149,9 @@ impl Supervisor {
         // The user may have switched languages on the screen.
         crate::i18n::switch_to(Settings::load().texts());
         let done = match request {
+            Request::Open(lab) if is_real_only(&lab) => {
+                return Err(Message::new("real-only").with("lab", lab).to_string());
+            }
             Request::Open(lab) => self.open(&lab),
             Request::Reset(lab) => self.reset(&lab).map(|()| Entrance::default()),
         };
@@ -254,7 +261,7 @@ fn inside_host(exe: OsString, socket: &Path, loopback: &str, reason: &str) -> Ve
     words
 }
 
-fn start_screen(args: &[OsString], socket: &UnixStream) -> Result<Child> {
+pub(super) fn start_screen(args: &[OsString], socket: &UnixStream) -> Result<Child> {
     let mut command = Command::new(own_exe()?);
     command
         .arg0("terrarium")

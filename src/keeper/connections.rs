@@ -178,7 +178,7 @@ impl Keeper {
                 let (keeper, out) = (Rc::clone(self), out.clone());
                 let may_end = matches!(command, Command::Client(..));
                 let task = tokio::task::spawn_local(async move {
-                    let result = LANGUAGE.scope(lang, keeper.carry_out(command, &by)).await;
+                    let result = LANGUAGE.scope(lang, keeper.dispatch(command, &by)).await;
                     let _ = out.send(FromKeeper::Reply { id, result }).await;
                 });
                 return may_end.then_some(task);

@@ -18,9 +18,11 @@
 //! * `commands`: executes commands.
 //! * `disks`: scans bricks, unions and containers for changes.
 //! * `reopen`: restores a saved world.
+//! * `backend`: passes the commands to real machines instead.
 //!
 //! The keeper deliberately does not restart processes that die. Students do that themselves.
 
+mod backend;
 mod commands;
 mod connections;
 mod disks;
@@ -41,9 +43,11 @@ use std::io::Write;
 use std::os::fd::{FromRawFd, OwnedFd, RawFd};
 use std::path::PathBuf;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use nix::fcntl::{FcntlArg, FdFlag, fcntl};
 
+pub(crate) use self::backend::{Backend, Events, KeeperThread};
 use crate::world::{What, World, journal};
 
 /// The keeper's folder, as seen inside the world.
@@ -63,6 +67,8 @@ pub struct Keeper {
     processes: RefCell<processes::Processes>,
     servers: RefCell<servers::Servers>,
     switch: link_switch::Switch,
+    /// The real machines behind this keeper, if any, and the queue of their events.
+    real: Option<(Arc<dyn Backend>, Events)>,
 }
 
 /// An error message for the client that sent the command.
@@ -123,6 +129,26 @@ fn inherited_fd(number: &str) -> Option<OwnedFd> {
 }
 
 impl Keeper {
+    fn new(
+        dir: PathBuf,
+        record: event_log::Record,
+        servers: servers::Servers,
+        switch: link_switch::Switch,
+    ) -> Self {
+        Self {
+            dir,
+            record: RefCell::new(record),
+            changed: tokio::sync::Notify::new(),
+            touched: tokio::sync::Notify::new(),
+            slow: disks::Slow::default(),
+            roles: RefCell::default(),
+            processes: RefCell::default(),
+            servers: RefCell::new(servers),
+            switch,
+            real: None,
+        }
+    }
+
     /// Replays the journal of an earlier run, if there is one, and starts listening.
     async fn open(
         dir: PathBuf,
@@ -139,17 +165,7 @@ impl Keeper {
             .map_err(|e| format!("{}: {e}", journal.display()))?;
         let switch =
             link_switch::Switch::listen(seed).await.map_err(|e| format!("the link switch: {e}"))?;
-        let keeper = Rc::new(Self {
-            dir,
-            record: RefCell::new(record),
-            changed: tokio::sync::Notify::new(),
-            touched: tokio::sync::Notify::new(),
-            slow: disks::Slow::default(),
-            roles: RefCell::default(),
-            processes: RefCell::default(),
-            servers: RefCell::new(servers),
-            switch,
-        });
+        let keeper = Rc::new(Self::new(dir, record, servers, switch));
         keeper.listen(socket).map_err(|e| format!("listening on the keeper's socket: {e}"))?;
         tokio::task::spawn_local(link_switch::accept(Rc::clone(&keeper)));
         if fresh {

@@ -20,7 +20,8 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Deserializer, de};
 
-use super::check::{Check, CheckVisitor, Context, Needs};
+use super::check::{Check, CheckVisitor, Context, Needs, PATIENCE};
+use super::real_machines;
 pub use super::reset::Reset;
 use super::selector::Scene;
 use super::text::tr;
@@ -79,6 +80,14 @@ impl<'de> Deserialize<'de> for Line {
 
 /// The default time limit of `wait` and `repeat`.
 const WITHIN: Duration = Duration::from_secs(30);
+
+/// The time limit of an action on real machines, where a single `gluster` command can take seconds.
+pub(super) const REAL_LIMIT: Duration = Duration::from_secs(120);
+
+/// Returns the time limit of a command or a shell line.
+fn limit(context: &Context) -> Duration {
+    if context.world.real.is_some() { REAL_LIMIT } else { PATIENCE }
+}
 
 /// Parses a duration such as `20s`, `500ms` or `2m`.
 pub fn duration(text: &str) -> Result<Duration, String> {
@@ -197,7 +206,7 @@ impl Action {
                     .spawn(move || stage.run(command));
                 aside.map(drop).map_err(|e| format!("`{}`: {e}", line.0))
             }
-            Self::Shell(line) => match context.now().shell(line)? {
+            Self::Shell(line) => match context.now().shell_within(limit(context), line)? {
                 shelled if shelled.status == 0 => Ok(()),
                 shelled => Err(tr!(
                     "lab-command-failed",
@@ -227,7 +236,7 @@ impl Action {
 /// Runs a command in the world.
 pub fn order(context: &Context, command: Command) -> Result<(), String> {
     let shown = command.to_string();
-    context.ask(command).map(drop).map_err(|why| format!("`{shown}`: {why}"))
+    context.ask_within(limit(context), command).map(drop).map_err(|why| format!("`{shown}`: {why}"))
 }
 
 /// How long to retry a selector that matches no node. The events caused by the previous action can
@@ -257,6 +266,9 @@ pub fn act_all(actions: &[Action], context: &Context) -> Result<(), String> {
             return Err("cancelled".into());
         }
         action.act(&context)?;
+        if matches!(action, Action::Shell(_)) {
+            real_machines::refresh(&*context.stage);
+        }
         if matches!(action, Action::Calm | Action::Settle) {
             context.start = context.stage.world();
         }

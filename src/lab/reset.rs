@@ -2,10 +2,13 @@
 
 use std::time::Duration;
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
+use super::action::REAL_LIMIT;
 use super::check::Context;
+use super::real_machines::RESETTER;
 use super::text::{shell_quote, tr};
+use crate::world::Command;
 
 /// The time limit for each part of a reset.
 const LIMIT: Duration = Duration::from_secs(60);
@@ -40,7 +43,7 @@ done
 for s in server1 server2 server3; do lab on $s systemctl start glusterd; done";
 
 /// The things to remove. They are removed in the order of the fields.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Reset {
     /// Containers to stop and delete, including any mounts on their root file systems.
@@ -60,6 +63,14 @@ pub struct Reset {
 impl Reset {
     /// Runs the reset.
     pub(super) fn run(&self, context: &Context) -> Result<(), String> {
+        // The scripts of this module assume a sandbox, so they must never run on real machines.
+        if context.world.real.is_some() {
+            let request = serde_json::to_string(&self.filled(context));
+            let request = request.map_err(|error| error.to_string())?;
+            let command = Command::Ask(RESETTER.into(), vec![request]);
+            let result = context.ask_within(REAL_LIMIT, command);
+            return result.map(drop).map_err(|why| tr!("lab-reset-failed", output = why));
+        }
         for script in self.scripts(context) {
             let result = context.shell_within(LIMIT, &script)?;
             if result.status != 0 {
@@ -67,6 +78,18 @@ impl Reset {
             }
         }
         Ok(())
+    }
+
+    /// Returns this reset with the student's values in place of the placeholders.
+    fn filled(&self, context: &Context) -> Self {
+        let fill = |words: &[String]| words.iter().map(|word| context.fill(word)).collect();
+        Self {
+            containers: fill(&self.containers),
+            unmount: fill(&self.unmount),
+            empty: fill(&self.empty),
+            remove: fill(&self.remove),
+            ..self.clone()
+        }
     }
 
     fn scripts(&self, context: &Context) -> Vec<String> {

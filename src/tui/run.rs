@@ -107,7 +107,7 @@ fn start(host: Host, demo: Option<Demo>, playground: Option<bool>) -> io::Result
     let size = screen.terminal.size()?;
 
     let ui = Ui::new(settings.texts(), settings.theme(false), (size.width, size.height), now());
-    let world = World::default();
+    let world = open::no_world();
     screen.draw(|frame| view(&world, &ui, frame))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let (shell, shell_output) = mpsc::channel(16);

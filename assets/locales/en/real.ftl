@@ -1,1 +1,20 @@
 # Labs on real systems.
+real-banner = REAL MACHINES
+real-banner-unknown = REAL MACHINES  { $servers }: unknown
+real-unknown = unknown
+real-event-reachable = all real machines are answering
+real-event-unreachable = no answer from { $servers }; state unknown
+real-report-local = Machines: real servers with the real software, in namespaces on one computer.
+real-report-remote = Machines: real servers with the real software, on hosts reached over SSH.
+real-step-skipped = **The step “{ $title }” is skipped on real machines:** { $why }.
+real-needs-slow-motion = it needs slow motion, which only Terrarium's own engines have
+real-needs-request-trace = it needs the request trace, which only Terrarium's own engines have
+real-unsupported = `{ $command }` is not available on real machines; use status, kill, start, pause, resume, cut, heal, on or hash
+real-on-usage = name a server and a command; for example: `lab on server2 ls /data`
+real-start-server = { $name } starts with its server; run `lab start { $server }`
+real-script-failed = a command failed on { $server }: { $why }
+real-cannot-open = cannot create the lab's journal in Terrarium's state folder: { $why }
+real-lab-unsupported = { $lab } cannot run on real machines; start Terrarium without --real and --hosts to use it
+real-only = { $lab } runs only on real machines; start Terrarium with --real (as root) or with --hosts FILE
+real-needs-root = --real needs root, because GlusterFS and LXC do; run it with sudo, or use --hosts FILE
+real-not-agreed = the hosts could not run this lab when Terrarium started; restart Terrarium to review the changes that the lab makes

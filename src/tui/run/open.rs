@@ -142,7 +142,7 @@ impl EventLoop {
     pub(super) fn close(&mut self) {
         self.opening += 1;
         self.pty = None;
-        self.world = World::default();
+        self.world = no_world();
         let lab = self.lab.take();
         std::thread::spawn(move || drop(lab));
     }
@@ -163,6 +163,12 @@ impl EventLoop {
         self.ui.shell.reset();
         self.open(&lab, Some(closing));
     }
+}
+
+/// Returns the state that the screen shows while no lab is open. With `--real` or `--hosts`, this
+/// state already says that the machines are real.
+pub(super) fn no_world() -> World {
+    World { real: lab::real_machines::is_selected().then(Default::default), ..World::default() }
 }
 
 /// Runs `work` and converts a panic into an error, so that the screen does not wait forever for a
