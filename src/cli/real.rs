@@ -114,7 +114,7 @@ pub(super) fn screen(options: &Options) -> ExitCode {
         return fail("", &Message::new("screen-needs-terminal"), 2);
     }
     if options.real && !nix::unistd::geteuid().is_root() {
-        return fail("", &Message::new("real-needs-root"), CANNOT);
+        return fail("", &Message::new("hosts-needs-root"), CANNOT);
     }
     select();
     let course = match Course::of_environment() {

@@ -16,5 +16,4 @@ real-script-failed = a command failed on { $server }: { $why }
 real-cannot-open = cannot create the lab's journal in Terrarium's state folder: { $why }
 real-lab-unsupported = { $lab } cannot run on real machines; start Terrarium without --real and --hosts to use it
 real-only = { $lab } runs only on real machines; start Terrarium with --real (as root) or with --hosts FILE
-real-needs-root = --real needs root, because GlusterFS and LXC do; run it with sudo, or use --hosts FILE
 real-not-agreed = the hosts could not run this lab when Terrarium started; restart Terrarium to review the changes that the lab makes

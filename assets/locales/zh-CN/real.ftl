@@ -16,7 +16,6 @@ real-script-failed = 命令在 { $server } 上执行失败：{ $why }
 real-cannot-open = 无法在 Terrarium 的状态目录中创建实验日志：{ $why }
 real-lab-unsupported = { $lab } 不能在真实机器上运行；请去掉 --real 和 --hosts 后再启动 Terrarium
 real-only = { $lab } 只能在真实机器上运行；请以 root 身份使用 --real 启动 Terrarium，或使用 --hosts FILE
-real-needs-root = GlusterFS 和 LXC 需要 root 权限，因此 --real 也需要；请使用 sudo，或改用 --hosts FILE
 real-not-agreed = Terrarium 启动时，这些主机还不能运行本实验；请重新启动 Terrarium，以确认本实验将做的更改
 help-real = 在真实机器上做完实验后清理主机
 help-real-clean = 删除实验留在主机上的所有内容，例如在程序崩溃之后

@@ -1,16 +1,17 @@
 //! Executes a world's commands on real GlusterFS and LXC.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
 use super::changes::Tracker;
-use super::{Gluster, State, on_each};
+use super::{Gluster, State};
 use crate::i18n::Message;
 use crate::keeper::Events;
 use crate::lab::real_machines::RESETTER;
 use crate::real::adapter::Adapter;
-use crate::real::hosts::{Machines, PARTITION_LASTS};
+use crate::real::hosts::{Machines, PARTITION_LASTS, in_parallel};
 use crate::world::command::Links;
 use crate::world::event::{Link, LinkRule};
 use crate::world::world_state::Process;
@@ -34,8 +35,10 @@ impl Executor<'_> {
             Command::Pause(names) => self.signal(names, "STOP").map(drop),
             Command::Resume(names) => self.signal(names, "CONT").map(drop),
             Command::Start(names) => self.start(names),
-            Command::Cut(links @ Links::Between(..)) => self.cut(links),
-            Command::Heal(Links::All) => self.heal(),
+            Command::Cut(links @ (Links::All | Links::Between(..))) => self.set_links(links, true),
+            Command::Heal(links @ (Links::All | Links::Between(..))) => {
+ self.set_links(links, false)
+}
             Command::Ask(who, words) if who == RESETTER => {
                 self.reset(&serde_json::from_str(words.first()?).ok()?)
             }
@@ -50,8 +53,8 @@ impl Executor<'_> {
 
     /// Runs a script on each of the servers, in parallel. The script must exit with 0.
     pub fn run(&self, servers: &[Name], script: &str) -> Result<(), Message> {
-        let results = on_each(servers, |server| self.machines.run(server, script, SCRIPT_LIMIT));
-        results.into_iter().try_for_each(|(server, result)| match result {
+        let results = in_parallel(servers, |server| self.machines.run(server, script, SCRIPT_LIMIT));
+        servers.iter().zip(results).try_for_each(|(server, result)| match result {
             Ok(output) if output.status == 0 => Ok(()),
             Ok(output) => Err(Message::new("real-script-failed")
                 .with("server", server)
@@ -159,39 +162,37 @@ impl Executor<'_> {
         Ok(())
     }
 
-    /// Replaces the current partition, if any, with one between two groups of servers.
-    fn cut(&self, links: &Links) -> Result<(), Message> {
-        let servers = self.machines.servers();
+    /// Cuts or heals the links between servers, in both directions.
+    fn set_links(&self, links: &Links, is_cut: bool) -> Result<(), Message> {
+        let (servers, world) = (self.machines.servers(), self.world());
         if let Some(name) = links.named().into_iter().find(|name| !servers.contains(name)) {
-            return Err(Message::new("error-no-server").with("name", name).with("last", servers.len()));
+            let error = Message::new("error-no-server").with("name", name);
+            return Err(error.with("last", servers.len()));
         }
-        if let Links::Between(a, b) = links {
-            let cut = self.machines.partition(&[a.clone(), b.clone()], PARTITION_LASTS);
-            cut.map_err(|error| error.message())?;
-            self.gluster.state.lock().set_partition(Some((a, b)));
-        }
-        Ok(())
-    }
-
-    pub fn heal(&self) -> Result<(), Message> {
-        self.machines.heal().map_err(|error| error.message())?;
-        self.gluster.state.lock().set_partition(None);
+        let all = servers.iter().flat_map(|a| servers.iter().map(move |b| (a.clone(), b.clone())));
+        let will_be_cut = |(a, b): &(Name, Name)| {
+            a != b && if links.contains(a, b) { is_cut } else { world.links.rule(a, b).cut }
+        };
+        let blocked: BTreeSet<_> = all.filter(will_be_cut).collect();
+        let changed = match blocked.is_empty() {
+            true => self.machines.heal(),
+            false => self.machines.block(&blocked, PARTITION_LASTS),
+        };
+        changed.map_err(|error| error.message())?;
+        self.gluster.state.lock().report_cuts(&blocked);
         Ok(())
     }
 }
 
 impl State {
-    /// Reports the link rules of a partition between two groups, or the end of the partition.
-    pub(super) fn set_partition(&mut self, groups: Option<(&[Name], &[Name])>) {
-        self.partition_ends = groups.map(|_| Instant::now() + PARTITION_LASTS);
-        let old = self.tracker.world.links.rules.clone();
-        let mut rules: Vec<_> = old.into_iter().map(|(from, to, _)| (from, to, false)).collect();
-        let (a, b) = groups.unwrap_or_default();
-        for (x, y) in a.iter().flat_map(|x| b.iter().map(move |y| (x, y))) {
-            rules.extend([(x.clone(), y.clone(), true), (y.clone(), x.clone(), true)]);
-        }
-        for (from, to, cut) in rules {
-            let rule = LinkRule { cut, ..LinkRule::default() };
+    /// Reports that exactly these directed links are now cut.
+    pub(super) fn report_cuts(&mut self, blocked: &BTreeSet<(Name, Name)>) {
+        self.partition_ends = (!blocked.is_empty()).then(|| Instant::now() + PARTITION_LASTS);
+        let rules = self.tracker.world.links.rules.iter();
+        let before: BTreeSet<_> = rules.map(|(from, to, _)| (from.clone(), to.clone())).collect();
+        for link in before.symmetric_difference(blocked) {
+            let rule = LinkRule { cut: blocked.contains(link), ..LinkRule::default() };
+            let (from, to) = link.clone();
             self.tracker.report("keeper", What::Link(Link::Rule { from, to, rule }));
         }
     }

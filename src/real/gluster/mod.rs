@@ -20,7 +20,7 @@ use serde_json::Value;
 use self::changes::{HOME, Tracker};
 use self::survey::Survey;
 use super::adapter::Adapter;
-use super::hosts::{Machines, RunError};
+use super::hosts::{Machines, in_parallel};
 use crate::i18n::Message;
 use crate::keeper::Events;
 use crate::world::{Command, Name};
@@ -68,12 +68,13 @@ impl Adapter for Gluster {
             state.queried = Some(Instant::now());
         }
         let answers = &state.tracker.answers;
-        let outputs = on_each(&machines.servers(), |server| {
+        let servers = machines.servers();
+        let outputs = in_parallel(&servers, |server| {
             let known = answers.get(server).filter(|_| !must_query).map_or("", |it| &it.checksum);
             machines.run(server, &survey::script(known), SURVEY_LIMIT)
         });
         let (mut surveys, mut unreachable) = (BTreeMap::new(), Vec::new());
-        for (server, output) in outputs {
+        for (server, output) in servers.into_iter().zip(outputs) {
             match output {
                 Ok(output) if output.status == 0 => {
                     surveys.insert(server.clone(), Survey::parse(&server, &output.stdout));
@@ -91,7 +92,7 @@ impl Adapter for Gluster {
         }
         tracker.update(&surveys);
         if state.partition_ends.is_some_and(|end| end <= Instant::now()) {
-            state.set_partition(None);
+            state.report_cuts(&Default::default());
         }
         state.flush(events);
         unreachable
@@ -105,19 +106,4 @@ impl Adapter for Gluster {
     ) -> Option<Result<Value, Message>> {
         commands::Executor { gluster: self, machines, events }.execute(command)
     }
-}
-
-/// Runs `work` for all the servers in parallel, and returns the results in their order.
-fn on_each<T: Send>(
-    servers: &[Name],
-    work: impl Fn(&str) -> Result<T, RunError> + Sync,
-) -> Vec<(Name, Result<T, RunError>)> {
-    std::thread::scope(|scope| {
-        let work = &work;
-        let threads: Vec<_> = servers.iter().map(|it| scope.spawn(move || work(it))).collect();
-        let results = threads.into_iter().map(|thread| {
-            thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-        });
-        servers.iter().cloned().zip(results).collect()
-    })
 }
