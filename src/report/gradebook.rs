@@ -9,7 +9,7 @@ use super::grade_formats::{Cell, csv_row, sheet};
 use super::one_line;
 use super::roster::{Enrolled, Roster};
 use crate::files::typed;
-use crate::i18n::Texts;
+use crate::i18n::{Message, Texts};
 use crate::lab::Course;
 
 /// The largest number of UTF-16 code units in one cell of a workbook.
@@ -20,33 +20,40 @@ pub(crate) struct Export<'a> {
     pub csv: String,
     /// The submissions that are not in the file.
     pub left_out: Vec<&'a Grade>,
+    /// A notice for each student whose number has other leading zeros on the roster.
+    #[allow(dead_code)]
+    pub notices: Vec<Message>,
 }
 
-/// Splits the grades into those that can be imported and those that cannot.
+/// Returns the rows that can be imported, and an export without text that lists the other grades.
 ///
 /// A row needs points and a number that the platform knows: Moodle aborts the whole import at an
 /// unknown or empty number. Blank rows are omitted too, because they would erase existing grades.
+/// The roster's spelling of a number is used, because the roster comes from the platform.
 fn importable<'a>(
     grades: &'a [Grade],
     roster: Option<&Roster>,
-) -> (Vec<(Enrolled, String)>, Vec<&'a Grade>) {
+) -> (Vec<(Enrolled, String)>, Export<'a>) {
+    let mut notices = Vec::new();
     let (mut rows, mut left_out, mut seen) = (Vec::new(), Vec::new(), HashSet::new());
     for grade in grades.iter().filter(|grade| !grade.doubts.contains(&Doubt::Missing)) {
         let own =
             Enrolled { number: grade.number.clone(), name: one_line(&grade.name), canvas: None };
         let student = roster.map_or(Some(own), |roster| roster.find(&grade.number).cloned());
         match student.zip(grade.points) {
-            Some((mut student, points)) if seen.insert(typed::identifier(&student.number)) => {
-                // A roster that has passed through a spreadsheet may have lost leading zeros.
-                if student.number.len() < grade.number.len() {
-                    student.number.clone_from(&grade.number);
+            Some((student, points)) if seen.insert(typed::identifier(&student.number)) => {
+                // The roster may be the one that is wrong, if a spreadsheet dropped its zeros.
+                if typed::identifier(&student.number) != typed::identifier(&grade.number) {
+                    let notice =
+                        Message::new("grade-roster-zeros").with("who", one_line(&grade.who()));
+                    notices.push(notice.with("number", &student.number));
                 }
                 rows.push((student, points.to_string()));
             }
             _ => left_out.push(grade),
         }
     }
-    (rows, left_out)
+    (rows, Export { csv: String::new(), left_out, notices })
 }
 
 fn row<const N: usize>(cells: [&str; N]) -> String {
@@ -63,7 +70,7 @@ pub(crate) fn canvas<'a>(
     assignment: &str,
     out_of: f64,
 ) -> Export<'a> {
-    let (rows, left_out) = importable(grades, roster);
+    let (rows, export) = importable(grades, roster);
     let mut csv = row(["Student", "ID", "SIS User ID", "SIS Login ID", "Section", assignment]);
     csv += &row(["Points Possible", "", "", "", "", &out_of.to_string()]);
     for (Enrolled { number, name, canvas }, points) in rows {
@@ -71,7 +78,7 @@ pub(crate) fn canvas<'a>(
             canvas.unwrap_or_else(|| [String::new(), number.clone(), number, String::new()]);
         csv += &row([&name, &id, &user, &login, &section, &points]);
     }
-    Export { csv, left_out }
+    Export { csv, ..export }
 }
 
 /// Formats a file for Moodle's CSV grade import, in which the teacher maps `ID number` to the user.
@@ -80,12 +87,12 @@ pub(crate) fn moodle<'a>(
     roster: Option<&Roster>,
     assignment: &str,
 ) -> Export<'a> {
-    let (rows, left_out) = importable(grades, roster);
+    let (rows, export) = importable(grades, roster);
     let mut csv = row(["ID number", "Full name", assignment]);
     for (student, points) in rows {
         csv += &row([&student.number, &student.name, &points]);
     }
-    Export { csv, left_out }
+    Export { csv, ..export }
 }
 
 /// Returns a workbook with the columns of the CSV export. Student numbers are stored as text, so

@@ -148,14 +148,17 @@ impl Roster {
         Ok(())
     }
 
-    /// Returns the index of the student with this number. Leading zeros may be missing from the
-    /// roster, because spreadsheets drop them.
+    /// Returns the index of the student with this number. If no number is the same, leading zeros
+    /// are ignored, because spreadsheets drop them and students omit them. That must leave exactly
+    /// one student.
     fn index(&self, number: &str) -> Option<usize> {
         let number = typed::identifier(number);
-        self.by_number
-            .get(&number)
-            .or_else(|| self.by_number.get(number.trim_start_matches('0')))
-            .copied()
+        self.by_number.get(&number).copied().or_else(|| {
+            let digits = number.trim_start_matches('0');
+            let mut similar =
+                self.by_number.iter().filter(|(other, _)| other.trim_start_matches('0') == digits);
+            similar.next().filter(|_| similar.next().is_none()).map(|(_, index)| *index)
+        })
     }
 
     pub fn find(&self, number: &str) -> Option<&Enrolled> {
