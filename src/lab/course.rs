@@ -12,7 +12,19 @@ use super::check::Check;
 use super::check::question::Question;
 use super::text::{Lang, Message, Text};
 use super::typing::ToType;
+use super::variant::Variant;
 use super::vars::Choice;
+
+/// The built-in labs that answer the homework. They are graded if there is no course file.
+pub(crate) const HOMEWORK: [&str; 7] = [
+    "raft-election-replication",
+    "raft-partition-safety",
+    "union-file-system",
+    "how-glusterfs-works",
+    "glusterfs-fault-tolerance",
+    "volume-in-container",
+    "lxc-image-service",
+];
 
 /// An ordered list of labs.
 #[derive(Debug, Clone, Default)]
@@ -37,6 +49,11 @@ pub struct Lab {
     pub asks: Text,
     /// The essay prompt, in Markdown. Empty if the lab has no essay.
     pub explain: Text,
+    /// Whether it is a built-in lab that goes beyond the homework, and the student's course does
+    /// not ask for it.
+    pub is_optional: bool,
+    /// Whether it runs only on real systems, because Terrarium has no model of its subject.
+    pub is_real_only: bool,
     /// The world that it needs.
     pub stage: StageNeeds,
     /// The diagram to show from the start. By default, the screen shows any diagram that has
@@ -140,6 +157,25 @@ pub struct Step {
     pub volatile: bool,
     /// The solution of an older lab, which has actions under `solve` instead of commands.
     pub solution: Vec<Action>,
+    /// Whether the step only states a goal. The guide then never suggests a command.
+    pub is_challenge: bool,
+    /// The feature of the model that the step needs. Such a step is skipped on real systems.
+    pub model_only: Option<ModelOnly>,
+    /// Other complete solutions, which only `terrarium lab test` uses.
+    pub(crate) alternatives: Vec<Vec<ToType>>,
+    /// The versions of the step. If there are any, use [`Step::for_student`] to get the one that
+    /// applies.
+    pub(crate) variants: Vec<Variant>,
+}
+
+/// A feature that Terrarium's models have and real systems lack.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ModelOnly {
+    /// Slowing or freezing the clocks.
+    SlowMotion,
+    /// The trace of a request through a volume's translators.
+    RequestTrace,
 }
 
 /// A mistake that students make.

@@ -30,8 +30,12 @@ impl Step {
     }
 
     /// Returns the mistakes that can occur in any step, most serious first. For example, a student
-    /// who freezes the clocks would wait forever.
+    /// who freezes the clocks would wait forever. In a challenge, stopping something may be part of
+    /// a solution, so only [`Self::halted`] applies.
     fn general_mistakes(&self, context: &Context, at_once: bool) -> impl Iterator<Item = Message> {
+        if self.is_challenge {
+            return [self.halted(context), None, None, None].into_iter().flatten();
+        }
         let is_stopped = context.world.frozen && !context.start.frozen && !self.does("freeze");
         let stopped = is_stopped.then(|| Message::new("clock.stopped"));
         let gone = self.unmounted(context, at_once).or_else(|| self.has_ended(context, at_once));
@@ -40,7 +44,8 @@ impl Step {
 
     /// Detects a change since the step began that would block even read-only commands: a paused
     /// process, a broken link, or a stopped or removed volume or brick. A paused Raft node does not
-    /// count, because the cluster continues without it.
+    /// count, because the cluster continues without it. In a challenge, only a paused process
+    /// counts.
     pub fn halted(&self, context: &Context) -> Option<Message> {
         let (then, now) = (&context.start, &context.world);
         let is_paused = |world: &World, name: &str| {
@@ -54,6 +59,9 @@ impl Step {
             .find(|name| is_paused(now, name) && !is_paused(then, name));
         if let Some(name) = paused.filter(|_| !self.does("pause")) {
             return Some(Message::new("process.halted").with("who", name));
+        }
+        if self.is_challenge {
+            return None;
         }
         let volumes =
             then.volume.volumes.keys().filter_map(|name| match now.volume.volumes.get(name) {

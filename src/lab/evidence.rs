@@ -150,7 +150,8 @@ impl Evidence {
         seed: u64,
     ) -> Vec<CheckResult> {
         let context = self.context(lab, step, record, seed);
-        step.checks.iter().map(|check| check.evaluate(&context)).collect()
+        let checks = &step.for_student(&context.vars).checks;
+        checks.iter().map(|check| check.evaluate(&context)).collect()
     }
 
     /// Returns the world's state after the step's first N events, where N is the `events` argument.

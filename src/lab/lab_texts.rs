@@ -24,7 +24,7 @@ pub struct TextsFile {
     steps: BTreeMap<String, StepTexts>,
 }
 
-#[derive(Default, Deserialize)]
+#[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default, expecting = "the texts of a step")]
 struct StepTexts {
     title: String,
@@ -35,9 +35,31 @@ struct StepTexts {
     debrief: String,
     says: BTreeMap<String, String>,
     predict: BTreeMap<String, QuestionTexts>,
+    variants: BTreeMap<String, VariantTexts>,
 }
 
-#[derive(Default, Deserialize)]
+/// What a variant adds to the texts of its step.
+#[derive(Clone, Default, Deserialize)]
+#[serde(deny_unknown_fields, default, expecting = "the texts of a variant")]
+struct VariantTexts {
+    hints: Vec<String>,
+    debrief: String,
+    says: BTreeMap<String, String>,
+}
+
+impl StepTexts {
+    /// Returns the texts of a variant. Its hints follow the step's hints. Its debrief comes first,
+    /// because the particular fault introduces the general lesson.
+    fn with(&self, variant: VariantTexts) -> Self {
+        let mut texts = self.clone();
+        texts.hints.extend(variant.hints);
+        texts.says.extend(variant.says);
+        texts.debrief = format!("{}\n\n{}", variant.debrief.trim(), self.debrief).trim().into();
+        texts
+    }
+}
+
+#[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default, expecting = "the texts of a question")]
 struct QuestionTexts {
     ask: String,
@@ -58,26 +80,38 @@ pub fn translate(lab: &mut Lab, lang: Lang, texts: TextsFile) -> Result<(), Odd>
             let what = tr!("lab-unknown-step", step = id, names = known.join(", "));
             return Err(Odd::new("", &id, what).suggesting(known.iter().map(String::as_str)));
         };
-        step.title.set(lang, &texts.title);
-        step.goal.set(lang, &texts.goal);
-        step.debrief.set(lang, &texts.debrief);
-        // Commands that the student must work out need no description.
-        let commands = step.lines.iter().filter(|line| !line.exercise).count();
-        if !(commands..=step.lines.len()).contains(&texts.lines.len()) {
-            let what =
-                tr!("lab-do-count", step = id, texts = texts.lines.len(), commands = commands);
-            return Err(Odd::new("", &id, what));
-        }
-        step.lines.iter_mut().zip(&texts.lines).for_each(|(line, text)| line.about.set(lang, text));
-        step.hints.resize(step.hints.len().max(texts.hints.len()), Text::default());
-        step.hints.iter_mut().zip(&texts.hints).for_each(|(hint, text)| hint.set(lang, text));
-        texts
-            .says
-            .iter()
-            .for_each(|(key, text)| step.says.entry(key.clone()).or_default().set(lang, text));
-        translate_questions(step, lang, texts.predict)?;
+        translate_step(step, lang, texts)?;
     }
     Ok(())
+}
+
+fn translate_step(step: &mut Step, lang: Lang, mut texts: StepTexts) -> Result<(), Odd> {
+    let mut variants = std::mem::take(&mut texts.variants);
+    for variant in &mut step.variants {
+        let added = variants.remove(&variant.id).unwrap_or_default();
+        translate_step(&mut variant.step, lang, texts.with(added))?;
+    }
+    if let Some(odd) = variants.keys().next() {
+        let what = tr!("lab-unknown-variant", step = step.id, variant = odd);
+        return Err(Odd::new("", odd, what).suggesting(step.variants.iter().map(|it| &*it.id)));
+    }
+    step.title.set(lang, &texts.title);
+    step.goal.set(lang, &texts.goal);
+    step.debrief.set(lang, &texts.debrief);
+    // Commands that the student must work out need no description.
+    let commands = step.lines.iter().filter(|line| !line.exercise).count();
+    if !(commands..=step.lines.len()).contains(&texts.lines.len()) {
+        let what =
+            tr!("lab-do-count", step = step.id, texts = texts.lines.len(), commands = commands);
+        return Err(Odd::new("", &step.id, what));
+    }
+    step.lines.iter_mut().zip(&texts.lines).for_each(|(line, text)| line.about.set(lang, text));
+    step.hints.resize(step.hints.len().max(texts.hints.len()), Text::default());
+    step.hints.iter_mut().zip(&texts.hints).for_each(|(hint, text)| hint.set(lang, text));
+    for (key, text) in &texts.says {
+        step.says.entry(key.clone()).or_default().set(lang, text);
+    }
+    translate_questions(step, lang, texts.predict)
 }
 
 fn translate_questions(

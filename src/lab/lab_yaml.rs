@@ -16,7 +16,9 @@ use serde::Deserialize;
 use super::action::Action;
 use super::check::question::{Predicted, Question};
 use super::check::{Check, Kind};
-use super::course::{Course, Edition, Lab, Mistake, Picture, StageNeeds, Step};
+use super::course::{
+    Course, Edition, HOMEWORK, Lab, Mistake, ModelOnly, Picture, StageNeeds, Step,
+};
 use super::lab_texts::{TextsFile, translate};
 use super::legacy;
 use super::lint::{Odd, examine, holes, odd_hole, odd_name, twice};
@@ -24,11 +26,14 @@ use super::source::Origin;
 pub use super::source::{Bad, Source};
 use super::text::{Lang, Text, tr};
 use super::typing::ToType;
+use super::variant::{Variant, is_hidden};
 use super::vars::Choice;
 use crate::world::{NODES, state_folder};
 
 /// The limit on the points of one step, which keeps all sums far from overflowing.
 const MAX_POINTS: u32 = 10_000;
+/// The size limit of a stored course file, which includes the teacher's own labs.
+const MAX_COURSE_BYTES: u64 = 64 << 20;
 
 /// The YAML form of a lab. `Solve` is the type of the items under `solve`.
 #[derive(Deserialize)]
@@ -40,12 +45,20 @@ struct LabFile<Solve> {
     #[serde(default)]
     world: StageNeeds,
     picture: Option<Picture>,
+    real: Option<RealSystems>,
     #[serde(default)]
     vars: BTreeMap<String, Choice>,
     steps: Vec<StepFile<Solve>>,
 }
 
-#[derive(Deserialize)]
+/// The value of a lab's `real` key.
+#[derive(Deserialize, PartialEq)]
+#[serde(rename_all = "snake_case")]
+enum RealSystems {
+    Only,
+}
+
+#[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct StepFile<Solve> {
     id: String,
@@ -59,6 +72,7 @@ struct StepFile<Solve> {
     lines: Vec<ToType>,
     #[serde(default)]
     predict: Vec<Question>,
+    #[serde(default)]
     checks: Vec<Check>,
     #[serde(default)]
     mistakes: Vec<Mistake>,
@@ -68,6 +82,43 @@ struct StepFile<Solve> {
     allow: Vec<String>,
     #[serde(default)]
     volatile: bool,
+    #[serde(default)]
+    challenge: bool,
+    model_only: Option<ModelOnly>,
+    #[serde(default)]
+    alternatives: Vec<Vec<ToType>>,
+    #[serde(default = "Vec::new")]
+    variants: Vec<VariantFile<Solve>>,
+}
+
+/// What a variant adds to its step.
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct VariantFile<Solve> {
+    id: String,
+    #[serde(default)]
+    setup: Vec<Action>,
+    #[serde(default)]
+    checks: Vec<Check>,
+    #[serde(default)]
+    mistakes: Vec<Mistake>,
+    #[serde(default = "Vec::new")]
+    solve: Vec<Solve>,
+    #[serde(default)]
+    alternatives: Vec<Vec<ToType>>,
+}
+
+impl<Solve: Clone> StepFile<Solve> {
+    /// Returns the step with the variant's lists appended to its own.
+    fn with(&self, variant: VariantFile<Solve>) -> Self {
+        let mut file = self.clone();
+        file.setup.extend(variant.setup);
+        file.checks.extend(variant.checks);
+        file.mistakes.extend(variant.mistakes);
+        file.solve.extend(variant.solve);
+        file.alternatives.extend(variant.alternatives);
+        file
+    }
 }
 
 /// The built-in labs.
@@ -105,6 +156,12 @@ impl Course {
             Some(Err(bad)) => course.broken.push(bad.to_string()),
             None => {}
         }
+        let required = state_folder::folder().map(|state| required_labs(&state));
+        let is_required = |lab: &Lab| required.iter().flatten().any(|id| *id == lab.id);
+        for lab in course.labs.iter_mut().filter(|lab| lab.is_optional && is_required(lab)) {
+            Arc::make_mut(lab).is_optional = false;
+        }
+        course.sort();
         Ok(course)
     }
 
@@ -132,8 +189,18 @@ impl Course {
     }
 
     fn sort(&mut self) {
-        self.labs.sort_by(|a, b| (a.order, &a.id).cmp(&(b.order, &b.id)));
+        self.labs.sort_by_key(|lab| (lab.is_optional, lab.order, lab.id.clone()));
     }
+}
+
+/// Returns the ids of the labs in the course file that the student has joined. A damaged file
+/// gives an empty list; the commands that write the report explain what is wrong with it.
+fn required_labs(state: &Path) -> Vec<String> {
+    let path = state.join("progress/report/course.json");
+    let bytes = crate::files::read_limited(&path, MAX_COURSE_BYTES).unwrap_or_default();
+    let file: serde_json::Value = serde_json::from_slice(&bytes).unwrap_or_default();
+    let labs = file["labs"].as_array().into_iter().flatten();
+    labs.filter_map(|lab| Some(lab.as_str().or(lab["id"].as_str())?.to_owned())).collect()
 }
 
 impl Lab {
@@ -186,6 +253,7 @@ pub fn lab(source: &Source, id: &str, words: &Arc<BTreeMap<String, Text>>) -> Re
     let origin = source.read(&format!("{id}/lab.yaml"))?;
     let mut lab = behaviour(&origin, id, words)?;
     lab.notices.extend(origin.notice.clone());
+    lab.is_optional = matches!(source, Source::BuiltIn(_)) && !HOMEWORK.contains(&id);
     let file = |lang: Lang| format!("{id}/{}.yaml", lang.tag());
     let mut langs = Lang::ALL.to_vec();
     langs.retain(|lang| source.has(&file(*lang)));
@@ -236,7 +304,7 @@ fn behaviour(origin: &Origin, id: &str, words: &Arc<BTreeMap<String, Text>>) -> 
 }
 
 /// Parses a `lab.yaml`. `add_solve` adds the items under `solve` to a step.
-fn assemble<Solve: serde::de::DeserializeOwned>(
+fn assemble<Solve: Clone + serde::de::DeserializeOwned>(
     origin: &Origin,
     id: &str,
     words: &Arc<BTreeMap<String, Text>>,
@@ -247,13 +315,15 @@ fn assemble<Solve: serde::de::DeserializeOwned>(
         let what = tr!("lab-unknown-schema", schema = file.schema);
         return Err(origin.bad(Odd::new("", "schema", what)));
     }
-    Ok(Lab {
+    let mut lab = Lab {
         id: id.into(),
         order: file.order,
         title: Text::default(),
         about: Text::default(),
         asks: Text::default(),
         explain: Text::default(),
+        is_optional: false,
+        is_real_only: file.real == Some(RealSystems::Only),
         stage: file.world,
         picture: file.picture,
         vars: file.vars,
@@ -262,10 +332,17 @@ fn assemble<Solve: serde::de::DeserializeOwned>(
         earlier: Vec::new(),
         notices: Vec::new(),
         words: words.clone(),
-    })
+    };
+    lab.declare_variants();
+    Ok(lab)
 }
 
-fn step<Solve>(file: StepFile<Solve>, add_solve: fn(&mut Step, Vec<Solve>)) -> Step {
+fn step<Solve: Clone>(mut file: StepFile<Solve>, add_solve: fn(&mut Step, Vec<Solve>)) -> Step {
+    let variants = std::mem::take(&mut file.variants).into_iter().map(|variant| Variant {
+        id: variant.id.clone(),
+        step: step(file.with(variant), add_solve),
+    });
+    let variants = variants.collect();
     // Questions are checked last, because the step's work may determine their answers.
     let asked = file
         .predict
@@ -296,6 +373,10 @@ fn step<Solve>(file: StepFile<Solve>, add_solve: fn(&mut Step, Vec<Solve>)) -> S
         allow: file.allow,
         volatile: file.volatile,
         solution: Vec::new(),
+        is_challenge: file.challenge,
+        model_only: file.model_only,
+        alternatives: file.alternatives,
+        variants,
     };
     add_solve(&mut step, file.solve);
     step
@@ -305,7 +386,8 @@ fn step<Solve>(file: StepFile<Solve>, add_solve: fn(&mut Step, Vec<Solve>)) -> S
 /// name in its files refers to something.
 pub fn lint(source: &Source, id: &str, words: &Arc<BTreeMap<String, Text>>) -> Result<Lab, Bad> {
     let lab = lab(source, id, words)?;
-    let own: BTreeSet<&str> = lab.vars.keys().map(String::as_str).collect();
+    let own: BTreeSet<&str> =
+        lab.vars.keys().map(String::as_str).filter(|name| !is_hidden(name)).collect();
     // A text may also use the arguments of a check's messages.
     let seen = words
         .values()

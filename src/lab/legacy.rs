@@ -20,7 +20,8 @@ pub(super) fn has_action_solutions(file: &Value) -> bool {
     let items = || steps().filter_map(|step| step["solve"].as_sequence()).flatten();
     let is_action_map =
         |item: &Value| item.is_mapping() && item.get("type").or(item.get("look")).is_none();
-    steps().all(|step| step.get("do").is_none())
+    let later_keys = ["do", "challenge", "variants", "alternatives"];
+    steps().all(|step| later_keys.iter().all(|key| step.get(key).is_none()))
         && (items().any(is_action_map) || items().all(|item| item.as_str().is_some_and(is_action)))
 }
 
@@ -50,10 +51,13 @@ pub(super) fn adopt_answers(step: &mut Step) {
 }
 
 /// Infers `fix`, `restart` and `volatile` from the wording of messages and commands, unless the lab
-/// declares any of the three.
+/// declares any of the three, or has challenges or variants, which were introduced later.
 pub(super) fn infer_typed_fields(lab: &mut Lab) {
     let declares_any = |step: &Step| {
-        step.volatile || step.mistakes.iter().any(|one| one.restart || one.fix.is_some())
+        step.volatile
+            || step.is_challenge
+            || !step.variants.is_empty()
+            || step.mistakes.iter().any(|one| one.restart || one.fix.is_some())
     };
     if lab.steps.iter().any(declares_any) {
         return;

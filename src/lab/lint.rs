@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 
 use serde_yaml::Value;
 
-use super::check::Needs;
 use super::check::question::{Options, Question};
+use super::check::{Kind, Needs};
 use super::course::{Lab, Step};
 use super::selector::{SELECTORS, each_machine, is_selector};
 use super::text::{Lang, Text, tr};
-use super::vars;
+use super::vars::{self, Choice};
 use crate::world::command::near;
 use crate::world::{Command, SERVERS};
 
@@ -22,7 +22,7 @@ const MACHINES: &[&str] = &["who", "from", "to", "node", "on", "not", "term", "t
 const PLACES: &[&str] = &["at", "by", "branches", "has", "lacks"];
 /// Keys whose values are `lab` commands, and keys whose values are shell lines.
 const COMMANDS: &[&str] = &["setup", "make", "meanwhile"];
-const LINES: &[&str] = &["do", "solve", "type", "look", "shell", "run", "fix"];
+const LINES: &[&str] = &["do", "solve", "alternatives", "type", "look", "shell", "run", "fix"];
 /// The top-level directories that exist and have contents in every world.
 const FILLED: &[&str] = &[
     "bin", "dev", "etc", "home", "lib", "opt", "proc", "root", "run", "sbin", "sys", "tmp", "usr",
@@ -209,7 +209,9 @@ pub fn examine(lab: &Lab) -> Result<(), Odd> {
     if lab.steps.is_empty() {
         return Err(Odd::new("", "steps", tr!("lab-no-steps")));
     }
-    for step in &lab.steps {
+    enough_distinct_values(lab)?;
+    lab.steps.iter().try_for_each(distinct_variants)?;
+    for step in lab.steps.iter().flat_map(Step::versions) {
         let (id, needs) = (&step.id, needs(step));
         let bad = |word: &str, what: String| Err(Odd::new(id, word, what));
         if step.checks.is_empty() {
@@ -217,6 +219,12 @@ pub fn examine(lab: &Lab) -> Result<(), Odd> {
         }
         if step.lines.is_empty() && step.solution.is_empty() {
             return bad("checks", tr!("lab-no-commands"));
+        }
+        if step.alternatives.iter().any(Vec::is_empty) {
+            return bad("alternatives", tr!("lab-empty-alternative"));
+        }
+        if let Some(problem) = challenge_problem(step) {
+            return bad("challenge", tr!(problem));
         }
         let known: Vec<_> = step.predict.iter().map(|q| q.id.as_str()).collect();
         if let Some(odd) = needs.questions.iter().find(|q| !known.contains(&q.as_str())) {
@@ -256,6 +264,41 @@ pub fn examine(lab: &Lab) -> Result<(), Odd> {
     Ok(())
 }
 
+/// Verifies that each `distinct` list has a value for every variable that uses it.
+fn enough_distinct_values(lab: &Lab) -> Result<(), Odd> {
+    for (name, choice) in &lab.vars {
+        let Choice::Distinct(list) = choice else { continue };
+        let values = list.distinct.iter().collect::<BTreeSet<_>>().len();
+        let variables = lab.vars.values().filter(|other| *other == choice).count();
+        if values < variables {
+            let what = tr!("lab-too-few-values", values = values, variables = variables);
+            return Err(Odd::new("", name, what));
+        }
+    }
+    Ok(())
+}
+
+fn distinct_variants(step: &Step) -> Result<(), Odd> {
+    let mut ids = BTreeSet::new();
+    step.variants.iter().find(|variant| !ids.insert(&variant.id)).map_or(Ok(()), |repeated| {
+        Err(Odd::new(&step.id, &repeated.id, tr!("lab-duplicate-variant", variant = repeated.id)))
+    })
+}
+
+/// Returns the id of an error message if a challenge could be passed with Tab, Enter and digits, or
+/// if its hints do not come in stages.
+fn challenge_problem(step: &Step) -> Option<&'static str> {
+    let offers_command = step.lines.iter().any(|line| !line.exercise)
+        || step.mistakes.iter().any(|mistake| mistake.fix.is_some());
+    let only_asks = step.checks.iter().all(|check| matches!(check.kind, Kind::Predicted(_)));
+    let problems = [
+        (offers_command, "lab-challenge-offers-command"),
+        (only_asks, "lab-challenge-only-asks"),
+        (step.hints.len() < 2, "lab-challenge-hints"),
+    ];
+    problems.into_iter().find(|(applies, _)| step.is_challenge && *applies).map(|(_, id)| id)
+}
+
 /// Returns true if the right answer is one of the options for every student.
 fn can_be_chosen(lab: &Lab, question: &Question) -> bool {
     if question.is.is_empty() {
@@ -287,7 +330,7 @@ fn needs(step: &Step) -> Needs {
 pub fn missing_texts(lab: &Lab, lang: Lang) -> Vec<String> {
     let mut missing = Vec::new();
     let mut need = |text: &Text, path: String| {
-        if !text.is_empty() && !text.has(lang) {
+        if !text.is_empty() && !text.has(lang) && !missing.contains(&path) {
             missing.push(path);
         }
     };
@@ -295,7 +338,7 @@ pub fn missing_texts(lab: &Lab, lang: Lang) -> Vec<String> {
     need(&lab.about, "about".into());
     need(&lab.asks, "asks".into());
     need(&lab.explain, "explain".into());
-    for step in &lab.steps {
+    for step in lab.steps.iter().flat_map(Step::versions) {
         let at = |rest: &str| format!("steps.{}.{rest}", step.id);
         need(&step.title, at("title"));
         need(&step.goal, at("goal"));

@@ -12,7 +12,8 @@
 //! * [`action`] has the actions that set up a step. [`typing`] has the commands that a student
 //!   types, and [`solve`] runs them automatically.
 //! * `diagnosis` recognises mistakes, and [`remedy`] says how to recover from them.
-//! * [`text`] and [`vars`] hold translated texts and each student's own values.
+//! * [`text`] and [`vars`] hold translated texts and each student's own values. `variant` selects
+//!   a student's version of a step.
 //! * [`selector`] names a node by its role, and [`pattern`] matches events.
 //! * [`stage`] is the engine's interface to the world. [`keeper_stage`] implements it for a running
 //!   world, and `fake_stage` for tests.
@@ -52,6 +53,7 @@ mod source;
 pub mod stage;
 pub mod text;
 pub mod typing;
+pub(crate) mod variant;
 pub mod vars;
 
 pub use check::question::Question;

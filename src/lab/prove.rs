@@ -4,6 +4,7 @@
 //!
 //! * the step fails before any work is done, and no prediction is resolved yet;
 //! * it passes after its listed commands, with the right answers and no others;
+//! * it also passes after each alternative solution;
 //! * each known mistake produces its own message.
 //!
 //! Every case starts with the step's setup, which also tests restarting the step.
@@ -19,7 +20,7 @@ use super::evidence::{Page, Witness, happened};
 use super::progress::{self, Answered, State, StepRecord};
 use super::remedy::Remedy;
 use super::selector;
-use super::solve::{prepare, solve};
+use super::solve::{brought_about, prepare, solve, type_all};
 use super::stage::Stage;
 use super::text::{Lang, tr};
 use super::vars;
@@ -28,7 +29,8 @@ use super::vars;
 #[derive(Debug, Clone, PartialEq)]
 pub struct Proof {
     pub step: String,
-    /// The case: `untouched`, `solve`, or the key of a mistake.
+    /// The case: `untouched`, `solve`, an alternative solution (`solve-2`, …), or the key of a
+    /// mistake. If the step has variants, the variant's id follows in square brackets.
     pub case: String,
     /// The reason, if the case failed.
     pub failed: Option<String>,
@@ -36,8 +38,16 @@ pub struct Proof {
     pub took: Duration,
 }
 
-/// Tests a lab, or just the step named by the `only` argument. Calls the `said` callback after each
-/// case. Returns true if all cases passed.
+/// Which variants of a step to test.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Variants {
+    All,
+    /// Only the variant that the seed selects.
+    OfSeed,
+}
+
+/// Tests a lab, or just the step named by the `only` argument, in all its variants. Calls the
+/// `said` callback after each case. Returns true if all cases passed.
 pub fn prove(
     lab: &Arc<Lab>,
     stage: &Arc<dyn Stage>,
@@ -45,21 +55,34 @@ pub fn prove(
     only: Option<&str>,
     said: &mut dyn FnMut(Proof),
 ) -> bool {
+    prove_variants(lab, stage, (seed, Variants::All), only, said)
+}
+
+/// Tests a lab like [`prove`], in the given variants.
+pub fn prove_variants(
+    lab: &Arc<Lab>,
+    stage: &Arc<dyn Stage>,
+    (seed, variants): (u64, Variants),
+    only: Option<&str>,
+    said: &mut dyn FnMut(Proof),
+) -> bool {
     let mut good = true;
     for step in lab.steps.iter().filter(|step| only.is_none_or(|id| step.id == id)) {
-        let run = Run { lab, step, stage, seed };
-        let cases =
-            std::iter::once(Case::Untouched).chain((0..step.mistakes.len()).map(Case::Mistake));
-        for case in cases.chain([Case::Solve]) {
-            let started = Instant::now();
-            let failed = run.case(case).err();
-            good &= failed.is_none();
-            said(Proof {
-                step: step.id.clone(),
-                case: case.name(step),
-                failed,
-                took: started.elapsed(),
-            });
+        let seeds = match variants {
+            Variants::All => lab.seeds_for_every_version(step, seed),
+            Variants::OfSeed => vec![seed],
+        };
+        for seed in seeds {
+            let vars = vars::pick(&lab.vars, &lab.id, seed);
+            let suffix = step.variant(&vars).map(|it| format!(" [{}]", it.id)).unwrap_or_default();
+            let run = Run { lab, step: step.for_student(&vars), stage, seed };
+            for case in Case::all(run.step) {
+                let started = Instant::now();
+                let failed = run.case(case).err();
+                good &= failed.is_none();
+                let (case, took) = (case.name(run.step) + &suffix, started.elapsed());
+                said(Proof { step: step.id.clone(), case, failed, took });
+            }
         }
     }
     good
@@ -69,14 +92,24 @@ pub fn prove(
 enum Case {
     Untouched,
     Mistake(usize),
+    Alternative(usize),
     Solve,
 }
 
 impl Case {
+    /// Returns the cases of a step. The listed solution comes last, because the next step may
+    /// continue from its result.
+    fn all(step: &Step) -> impl Iterator<Item = Self> {
+        let mistakes = (0..step.mistakes.len()).map(Self::Mistake);
+        let alternatives = (0..step.alternatives.len()).map(Self::Alternative);
+        [Self::Untouched].into_iter().chain(mistakes).chain(alternatives).chain([Self::Solve])
+    }
+
     fn name(self, step: &Step) -> String {
         match self {
             Self::Untouched => "untouched".into(),
             Self::Mistake(i) => step.mistakes[i].say.clone(),
+            Self::Alternative(i) => format!("solve-{}", i + 2),
             Self::Solve => "solve".into(),
         }
     }
@@ -102,11 +135,15 @@ impl Run<'_> {
                 act_all(&mistake.make, &context)?;
                 self.answered(&context, &mistake.say)
             }
-            Case::Solve => {
+            Case::Solve | Case::Alternative(_) => {
                 let mut truths = Truths::new();
-                solve(self.step, &context, &mut || {
-                    come_out(&context.now(), When::Acting, &mut truths);
-                })?;
+                let mut resolve = || _ = come_out(&context.now(), When::Acting, &mut truths);
+                if let Case::Alternative(i) = case {
+                    type_all(&self.step.alternatives[i], &context, &mut resolve)?;
+                    brought_about(self.step, &context)?;
+                } else {
+                    solve(self.step, &context, &mut resolve)?;
+                }
                 settled(&context, |context| self.all_known(context, &mut truths))?;
                 // Questions whose answer depends on the run are answered now.
                 for question in self.step.predict.iter().filter(|question| question.is.is_empty()) {

@@ -10,12 +10,24 @@ use serde::Deserialize;
 
 /// The values that a variable may take.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[serde(untagged, expecting = "a list of words, or {from: NUMBER, to: NUMBER}")]
+#[serde(
+    untagged,
+    expecting = "a list of words, {from: NUMBER, to: NUMBER}, or {distinct: [WORDS]}"
+)]
 pub enum Choice {
     /// One of these words.
     Words(Vec<String>),
     /// An integer in a range.
     Range(Range),
+    /// One of these words, but not the value of another variable that has the same list.
+    Distinct(Distinct),
+}
+
+/// A list of words that several variables share.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Distinct {
+    pub(super) distinct: Vec<String>,
 }
 
 /// A range of whole numbers, both ends included.
@@ -34,22 +46,31 @@ pub type Vars = BTreeMap<String, String>;
 /// Picks a value for each variable. The same seed, lab and variable name always give the same
 /// value, whatever the order in which the variables are declared.
 pub fn pick(choices: &BTreeMap<String, Choice>, lab: &str, seed: u64) -> Vars {
-    choices
-        .iter()
-        .map(|(name, choice)| (name.clone(), one(choice, mix(seed, &format!("{lab}/{name}")))))
-        .collect()
+    let mut unused = BTreeMap::<&[String], Vec<String>>::new();
+    let mut vars = Vars::new();
+    for (name, choice) in choices {
+        let dice = mix(seed, &format!("{lab}/{name}"));
+        let value = match choice {
+            Choice::Words(words) => one_of(words, dice),
+            Choice::Range(Range { from, to }) => {
+                (from + dice % (to.saturating_sub(*from) + 1)).to_string()
+            }
+            Choice::Distinct(Distinct { distinct }) => {
+                let unused = unused.entry(distinct).or_insert_with(|| distinct.clone());
+                let value = one_of(unused, dice);
+                unused.retain(|word| *word != value);
+                value
+            }
+        };
+        vars.insert(name.clone(), value);
+    }
+    vars
 }
 
-fn one(choice: &Choice, dice: u64) -> String {
-    match choice {
-        Choice::Words(words) if words.is_empty() => String::new(),
-        Choice::Words(words) => {
-            words[usize::try_from(dice % words.len() as u64).unwrap_or(0)].clone()
-        }
-        Choice::Range(Range { from, to }) => {
-            (from + dice % (to.saturating_sub(*from) + 1)).to_string()
-        }
-    }
+/// Returns the word that `dice` selects, or an empty string if there are no words.
+fn one_of(words: &[String], dice: u64) -> String {
+    let index = dice.checked_rem(words.len() as u64).and_then(|it| usize::try_from(it).ok());
+    index.map_or_else(String::new, |index| words[index].clone())
 }
 
 /// Hashes `name` with FNV-1a, starting from the seed, and applies the SplitMix64 finaliser.

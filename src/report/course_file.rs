@@ -27,15 +27,7 @@ const NESTING_LIMIT: usize = 500;
 const NAME_LIMIT: usize = 200;
 
 /// The labs that are graded if there is no course file.
-pub(crate) const ORIGINAL_LABS: [&str; 7] = [
-    "raft-election-replication",
-    "raft-partition-safety",
-    "union-file-system",
-    "how-glusterfs-works",
-    "glusterfs-fault-tolerance",
-    "volume-in-container",
-    "lxc-image-service",
-];
+pub(crate) const ORIGINAL_LABS: [&str; 7] = crate::lab::course::HOMEWORK;
 
 /// The points that each lab is worth, by lab id. Labs that are not listed are not graded.
 pub(crate) type Weights = BTreeMap<String, f64>;

@@ -18,6 +18,7 @@ use crate::lab::check::Kind;
 use crate::lab::evidence::Page;
 use crate::lab::progress::{Record, State, StepRecord};
 use crate::lab::session::{Outcome, QuestionLine};
+use crate::lab::variant::is_hidden;
 use crate::lab::{Course, Lab, Lang, Step, View, text, vars};
 
 /// The largest number of volumes, unions or containers that are named in the description of a lab's
@@ -303,10 +304,12 @@ impl Writer<'_> {
         };
 
         let mut commands = commands_of(page);
-        key_commands::mark(
-            &mut commands,
-            &page.map_or_else(Vec::new, |page| expected_commands(view, page)),
-        );
+        if step.is_challenge {
+            key_commands::mark_own_solution(&mut commands);
+        } else {
+            let expected = page.map_or_else(Vec::new, |page| expected_commands(view, page));
+            key_commands::mark(&mut commands, &expected);
+        }
         commands.iter_mut().for_each(|command| {
             command.is_key = choice(&command.typed.line).unwrap_or(command.is_key)
         });
@@ -391,8 +394,10 @@ fn setup(lab: &Lab, pages: &[&Page], values: &vars::Vars, texts: &Texts) -> Vec<
             world.container.containers.into_keys().map(|name| (name.clone(), format!("`{name}`"))),
         );
     }
-    let values =
-        values.iter().map(|(name, value)| (name.clone(), format!("`{name}={value}`"))).collect();
+    // A student can preview the report at any time, so it must not give a fault away.
+    let has_challenges = lab.steps.iter().any(|step| step.is_challenge);
+    let values = values.iter().filter(|(name, _)| !has_challenges && !is_hidden(name));
+    let values = values.map(|(name, value)| (name.clone(), format!("`{name}={value}`"))).collect();
     let list = |id: &str, items: BTreeMap<String, String>| {
         let items: Vec<_> = items.into_values().take(SETUP_LIMIT).collect();
         let args =

@@ -352,7 +352,8 @@ fn steps(hand_in: &HandIn, course: &Course, texts: &Texts) -> Vec<Step> {
         let page = hand_in.page(&lab.id, &step.id);
         let tenths = points::tenths(&standing, step, page);
         let saw = if let Standing::Refuted(found) = &standing {
-            Some(lab.say(step, &found.saw, lang))
+            let vars = vars::pick(&lab.vars, &lab.id, page.map_or(0, |page| page.seed));
+            Some(lab.say(step.for_student(&vars), &found.saw, lang))
         } else {
             None
         };

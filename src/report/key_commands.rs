@@ -9,6 +9,14 @@ use super::story::Command;
 const THRESHOLD: f64 = 0.5;
 /// How many of the last commands are shown if the student solved the step in their own way.
 const FALLBACK: usize = 3;
+/// How many of the last commands of a challenge are shown.
+const OWN_SOLUTION: usize = 8;
+
+/// Sets `is_key` on the last commands of a challenge, which has no expected commands.
+pub(super) fn mark_own_solution(commands: &mut [Command]) {
+    let last = commands.iter_mut().rev().filter(|command| !command.is_slip);
+    last.take(OWN_SOLUTION).for_each(|command| command.is_key = true);
+}
 
 /// Sets `is_key` on the key commands. `expected` lists the step's own commands.
 pub(super) fn mark(commands: &mut [Command], expected: &[String]) {

@@ -27,6 +27,7 @@ pub(super) fn blocks<'a>(paper: &'a Paper, texts: &Texts) -> Vec<Block<'a>> {
     layout.summary(paper);
     for (index, part) in paper.parts.iter().enumerate() {
         let title = match &*part.asks {
+            "" if part.labs.iter().all(|lab| lab.weighted.is_none()) => texts.get("report-beyond"),
             "" => texts.get("report-more"),
             asks => {
                 texts.with("report-part", &[("n", (index + 1).into()), ("question", asks.into())])

@@ -1,5 +1,8 @@
 # The lab engine and the authoring commands.
 
+lab-list-optional = Beyond the homework
+lab-optional = { $title } (beyond the homework)
+
 record-hello = Do the step as a student would, then type `exit`.
 record-nothing = the commands changed nothing that a check can detect
 record-written = Wrote the draft to { $folder }. Remove what you do not need, replace each … with your text, then run: terrarium lab test { $folder }
@@ -48,6 +51,13 @@ lab-unknown-step = there is no step `{ $step }`, expected one of: { $names }
 lab-do-count = step `{ $step }` has { $texts } texts under `do` for { $commands } commands
 lab-unknown-option = question `{ $question }` has no option `{ $option }`
 lab-question-not-in-step = step `{ $step }` has no question `{ $question }`
+lab-unknown-variant = step `{ $step }` has no variant `{ $variant }`
+lab-duplicate-variant = two variants of this step are called `{ $variant }`
+lab-empty-alternative = an alternative solution needs at least one command
+lab-too-few-values = { $variables } variables share this `distinct` list, but it has only { $values } different values
+lab-challenge-offers-command = a challenge must not offer commands; list them under `solve` instead of `do`, and give its mistakes no `fix`
+lab-challenge-only-asks = a challenge needs a check besides its questions, because answers can be guessed
+lab-challenge-hints = a challenge needs at least two hints, from general to specific
 lab-lint-ok = ok, { $steps } steps, { $points } points
 lab-lint-points = note: the built-in labs are worth 100 points each
 lab-lint-no-language = no texts in { $language }; the other language is shown instead

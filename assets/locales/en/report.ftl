@@ -24,6 +24,7 @@ report-column-event = Event
 report-total = Total
 report-not-counted = not counted
 report-part = Question { $n }: { $question }
+report-beyond = Beyond the homework
 report-more = Other labs
 report-aim = Aim
 report-setup = Set-up
@@ -341,6 +342,7 @@ grade-missing = { $path }: no such file
 grade-key = none of these students joined with the course key `{ $key }`; check the key
 grade-exists = { $path } already exists; choose another name, or replace it with --force
 grade-written = Wrote { $path }
+grade-roster-zeros = { $who } is exported as { $number }, the number on the roster. If a spreadsheet has removed leading zeros from the roster, download the roster again.
 grade-left-out = Not exported, because the submission has no points yet or the platform does not know its student number: { $who }
 ask-why = In “{ $step }” you were asked: { $ask } What happened in your run, and why?
 

@@ -1,5 +1,8 @@
 # The lab engine and the authoring commands.
 
+lab-list-optional = 作业之外的选做实验
+lab-optional = { $title }（选做）
+
 record-hello = 请像学生一样完成这一步，然后输入 `exit`。
 record-nothing = 这些命令没有产生任何可以检查的变化
 record-written = 草稿已写入 { $folder }。请删去不需要的内容，把每个“…”换成文字，然后运行：terrarium lab test { $folder }
@@ -48,6 +51,13 @@ lab-unknown-step = 没有步骤 `{ $step }`，应为以下之一：{ $names }
 lab-do-count = 步骤 `{ $step }` 有 { $commands } 条命令，但 `do` 下有 { $texts } 条说明
 lab-unknown-option = 问题 `{ $question }` 没有选项 `{ $option }`
 lab-question-not-in-step = 步骤 `{ $step }` 没有问题 `{ $question }`
+lab-unknown-variant = 步骤 `{ $step }` 没有名为 `{ $variant }` 的变体
+lab-duplicate-variant = 本步骤有两个变体都叫 `{ $variant }`
+lab-empty-alternative = 每种备选解法至少需要一条命令
+lab-too-few-values = 有 { $variables } 个变量共用这个 `distinct` 列表，但列表中只有 { $values } 个不同的值
+lab-challenge-offers-command = 挑战题不能给出命令；请把命令写在 `solve` 而不是 `do` 下，并且不要为常见错误设置 `fix`
+lab-challenge-only-asks = 选择题的答案可以猜中，因此挑战题还需要至少一项其他检查
+lab-challenge-hints = 挑战题至少需要两条提示，由笼统到具体排列
 lab-lint-ok = ok，{ $steps } 个步骤，共 { $points } 分
 lab-lint-points = 注意：内置实验都是 100 分
 lab-lint-no-language = 没有 { $language } 文本，将显示另一种语言

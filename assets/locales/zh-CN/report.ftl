@@ -24,6 +24,7 @@ report-column-event = 事件
 report-total = 合计
 report-not-counted = 不计分
 report-part = 第 { $n } 题　{ $question }
+report-beyond = 作业之外的选做实验
 report-more = 其他实验
 report-aim = 实验目的
 report-setup = 实验环境
@@ -244,6 +245,7 @@ grade-missing = { $path }：文件不存在
 grade-key = 这些学生都不是用课程口令 `{ $key }` 加入课程的；请检查课程口令
 grade-exists = { $path } 已存在；请换一个文件名，或用 --force 覆盖
 grade-written = 已写入 { $path }
+grade-roster-zeros = { $who } 已按名单中的学号 { $number } 导出。如果名单中学号开头的 0 被电子表格去掉了，请重新下载名单。
 grade-left-out = 未导出（尚无分数，或平台无法识别其学号）：{ $who }
 ask-why = 步骤“{ $step }”中有这样一个问题：{ $ask } 你的实验结果是什么？为什么？
 

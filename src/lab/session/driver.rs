@@ -115,7 +115,7 @@ impl Driver {
     pub fn execute(&mut self, effect: Effect) -> Option<Input> {
         let view = self.machine.view();
         let (lab, at) = (view.lab.clone(), view.at);
-        let step = &lab.steps[at];
+        let step = lab.steps[at].for_student(&view.vars);
         Some(match effect {
             Effect::Publish => {
                 let shown = Arc::new(view.clone());

@@ -31,14 +31,11 @@ fn world() -> Arc<Fake> {
 }
 
 /// Returns a step with every hint open, every question answered and every check evaluated.
-fn view(lab: &Arc<Lab>, at: usize) -> View {
-    let (fake, step) = (world(), &lab.steps[at]);
+fn view(lab: &Arc<Lab>, at: usize, seed: u64) -> View {
+    let vars = vars::pick(&lab.vars, &lab.id, seed);
+    let (fake, step) = (world(), lab.steps[at].for_student(&vars));
     let start = fake.world();
-    let context = Context {
-        vars: vars::pick(&lab.vars, &lab.id, 1),
-        questions: step.predict.clone(),
-        ..Context::begin(fake)
-    };
+    let context = Context { vars, questions: step.predict.clone(), ..Context::begin(fake) };
     let folder = tempfile::tempdir().unwrap();
     let mut progress = Progress::open(folder.path(), &lab.id);
     for question in step.predict.iter() {
@@ -105,8 +102,10 @@ fn no_internal_name_reaches_the_student() {
     let arrow = Regex::new("[a-z0-9]>[a-z0-9]").unwrap();
     let mut wrong = Vec::new();
     for lab in &Course::built_in().labs {
-        for at in 0..lab.steps.len() {
-            let view = view(lab, at);
+        let versions = lab.steps.iter().enumerate().flat_map(|(at, step)| {
+            lab.seeds_for_every_version(step, 1).into_iter().map(move |seed| view(lab, at, seed))
+        });
+        for view in versions {
             for known in &view.step().mistakes {
                 let mistake = Some(Message::new(&known.say).with("saw:who", "n1"));
                 let made = View { mistake, ..view.clone() };
@@ -125,7 +124,9 @@ fn no_internal_name_reaches_the_student() {
                     wrong.push(format!("{at}: `{}` in: {text}", found.as_str()));
                 }
                 for line in code.captures_iter(&text).map(|c| c[1].to_owned()) {
-                    let own = ["on ", "hash ", "union "].iter().any(|verb| line.starts_with(verb));
+                    let own = ["on ", "hash ", "union ", "help"]
+                        .iter()
+                        .any(|verb| line.starts_with(verb));
                     let plain = line.trim_end_matches(" &").parse::<Command>();
                     if arrow.is_match(&line) || !own && !line.ends_with('…') && plain.is_err() {
                         wrong.push(format!("{at}: `lab {line}` cannot be typed"));

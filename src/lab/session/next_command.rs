@@ -166,8 +166,14 @@ impl View {
 
     /// Returns true if the student has started and none of the remaining commands is due.
     fn has_no_command_due(&self) -> bool {
-        self.kept().is_some_and(|record| !record.typed.is_empty())
+        !self.is_unguided()
+            && self.kept().is_some_and(|record| !record.typed.is_empty())
             && self.left().all(|i| self.due.get(i) == Some(&false))
+    }
+
+    /// Returns true while the student works on a challenge without seeing its solution.
+    pub(super) fn is_unguided(&self) -> bool {
+        self.step().is_challenge && !self.state(self.at).is_shown()
     }
 
     fn is_out_of_commands(&self) -> bool {

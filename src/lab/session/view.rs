@@ -186,7 +186,7 @@ impl View {
 
     /// Returns the current step.
     pub fn step(&self) -> &Step {
-        &self.lab.steps[self.at]
+        self.lab.steps[self.at].for_student(&self.vars)
     }
 
     /// Returns a read-only view of another step, as the student left it.
@@ -195,7 +195,7 @@ impl View {
         if step == self.at || step >= self.lab.steps.len() {
             return self.clone();
         }
-        let of = &self.lab.steps[step];
+        let of = self.lab.steps[step].for_student(&self.vars);
         let found = self.record.steps.get(&of.id).map_or(&[][..], |r| &r.found);
         Self {
             at: step,

@@ -119,7 +119,11 @@ impl Machine {
         let lines = self.view.step().lines.iter().enumerate();
         let lines: Vec<_> = lines.take_while(|(i, _)| done.contains(i)).collect();
         let count = lines.len();
-        if count == 0 || lines.iter().any(|(_, line)| line.leads_to().is_some()) {
+        // The student's own way through a challenge is not known, so it cannot be replayed.
+        if count == 0
+            || self.view.step().is_challenge
+            || lines.iter().any(|(_, line)| line.leads_to().is_some())
+        {
             self.record().returned = Some(Message::new(RESTARTED));
             return Vec::new();
         }

@@ -166,7 +166,7 @@ impl Machine {
     /// checks are never re-evaluated here; a client's request would appear in the diagram.
     pub(super) fn query(&mut self, thorough: bool) -> Query {
         let lab = self.view.lab.clone();
-        let step = &lab.steps[self.view.at];
+        let step = lab.steps[self.view.at].for_student(&self.view.vars);
         let mut checks = BTreeSet::new();
         for (i, (check, probe)) in step.checks.iter().zip(&mut self.view.probes).enumerate() {
             let is_requested = *probe == Probe::Looking;
@@ -286,8 +286,12 @@ impl Machine {
 
     /// Moves the start of the step forward if the nodes have swapped roles before the student has
     /// done anything, so that the commands name the right nodes. A step that began with two leaders
-    /// is about those two nodes, so its start is not moved.
+    /// is about those two nodes, so its start is not moved. Nor is the start of a challenge, where
+    /// changing the roles may be part of the student's own solution.
     fn follow_roles(&mut self, world: &Arc<World>) {
+        if self.view.step().is_challenge {
+            return;
+        }
         let names = selector::names(world);
         let can_move =
             self.watch.facts.first() == Some(&Some(false)) && self.view.mistake.is_none();
@@ -327,7 +331,7 @@ impl Machine {
 
     pub(super) fn apply_attempts(&mut self, seen: &Observation) {
         let lab = self.view.lab.clone();
-        let lines = &lab.steps[self.view.at].lines;
+        let lines = &lab.steps[self.view.at].for_student(&self.view.vars).lines;
         // Running a command can make its own `after` condition false, so the command is also due if
         // the condition held in the previous round.
         let was_due = |i: usize| self.view.due.get(i) == Some(&true);
@@ -340,6 +344,10 @@ impl Machine {
             let turns = (&due[..], &self.watch.facts[..], offered);
             apply_attempt(lines, turns, attempt, &mut done, &mut self.view.failed);
             self.view.tried.push(attempt.line.clone());
+        }
+        // In a challenge, a failed command is an experiment, even if it is in the solution.
+        if self.view.is_unguided() {
+            self.view.failed.clear();
         }
         self.view.due.clone_from(&seen.due);
         self.watch.observed = self.watch.received;
