@@ -143,6 +143,9 @@ process:
   halted: >-
     {who} is paused, so every command that needs it will hang. If your shell is hanging, press Esc u
     to restart the step.
+  unknown: >-
+    The state of {who} is unknown, because there is no answer over the network. Nothing is checked
+    until the connection is back. Check the host and its SSH server.
   gone: '{who} has stopped, but this step needs it.'
   gone_machine: '{who} has stopped, but this step needs it. Start it again.'
   gone_mount: The volume {volume} is no longer mounted on {at}. Mount it again.

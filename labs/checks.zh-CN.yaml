@@ -131,6 +131,7 @@ process:
   hoped_up: '{who} 正在运行。'
   hoped_down: '{who} 已停止。'
   hoped_paused: '{who} 已暂停。'
+  unknown: '无法连接 {who}，其状态未知。连接恢复之前不会进行检查。请检查该主机及其 SSH 服务。'
   up: 它正在运行（PID {pid}）。
   down: 它没有运行：{how}。
   paused: 它已暂停（PID {pid}）。

@@ -216,6 +216,7 @@ fn write_files(
 
 /// Reports which submissions the export omits, and returns the text of the export.
 fn export(export: gradebook::Export<'_>) -> String {
+    export.notices.iter().for_each(warn);
     for grade in export.left_out {
         let who = crate::report::one_line(&format!("{} ({})", grade.who(), grade.file));
         warn(&Message::new("grade-left-out").with("who", who.trim()));

@@ -25,7 +25,7 @@ use super::find::{find_lab, find_step};
 use crate::lab::keeper_stage::Live;
 use crate::lab::lab_yaml::Bad;
 use crate::lab::lint::missing_texts;
-use crate::lab::prove::{Proof, prove};
+use crate::lab::prove::{Proof, Variants, prove_variants};
 use crate::lab::text::tr;
 use crate::lab::{self, Course, Lab, Lang, Stage, progress};
 use crate::tools::args::language;
@@ -104,6 +104,9 @@ struct Test {
     /// The student's seed.
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
     seed: u64,
+    /// Test only the variant of each step that the seed selects (implied by --times).
+    #[arg(long)]
+    one_variant: bool,
     /// Run the test again whenever a file of your lab is saved.
     #[arg(long, requires = "lab")]
     watch: bool,
@@ -131,7 +134,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
             labs(lab.as_deref(), &args).map_or_else(|code| code, |labs| lint(&labs, args.json))
         }
         What::Test(how) => {
-            let how = &Test { json: args.json, ..how.clone() };
+            let one_variant = how.one_variant || how.times > 1;
+            let how = &Test { json: args.json, one_variant, ..how.clone() };
             let test = || {
                 labs(how.lab.as_deref(), &args)
                     .map_or_else(|code| code, |labs| test(&labs, how, args.labs.as_deref()))
@@ -184,10 +188,14 @@ fn list(args: &Args) -> ExitCode {
     if args.json {
         return print_json(labs.map(|(lab, title, done)| {
             let (steps, points) = (lab.steps.len(), lab.points());
-            json!({"id": lab.id, "title": title, "steps": steps, "done": done, "points": points})
+            json!({
+                "id": lab.id, "title": title, "steps": steps, "done": done, "points": points,
+                "optional": lab.is_optional,
+            })
         }));
     }
     let rows = labs.map(|(lab, title, done)| {
+        let title = if lab.is_optional { tr!("lab-optional", title = title) } else { title.into() };
         format!("{:<28} {done:>2}/{:<2}  {title}\n", lab.id, lab.steps.len())
     });
     print(&rows.collect::<String>())
@@ -319,7 +327,8 @@ fn inside(lab: &Arc<Lab>, how: &Test, step: Option<&str>) -> Result<u8, String> 
         .map_err(|e| tr!("lab-cannot-connect", why = e))?;
     let stage: Arc<dyn Stage> = Arc::new(stage);
     let mut said = |proof| super::say(&format_proof(lab, &proof, how.json));
-    Ok(u8::from(!prove(lab, &stage, how.seed, step, &mut said)))
+    let variants = if how.one_variant { Variants::OfSeed } else { Variants::All };
+    Ok(u8::from(!prove_variants(lab, &stage, (how.seed, variants), step, &mut said)))
 }
 
 /// Tests the lab through the screen, on a pseudo-terminal.
@@ -369,7 +378,7 @@ fn outside(lab: &Lab, how: &Test, step: Option<&str>, labs: Option<&Path>) -> Re
     // world end when this process exits.
     unsafe { run.pre_exec(|| Ok(prctl::set_pdeathsig(Signal::SIGKILL)?)) };
     run.arg(seed).args(step.map(|step| format!("--step={step}"))).stdin(Stdio::null());
-    run.args(how.json.then_some("--json"));
+    run.args(how.json.then_some("--json")).args(how.one_variant.then_some("--one-variant"));
     run.args(labs.iter().flat_map(|folder| ["--labs".as_ref(), folder.as_os_str()]));
     let status = run.status().map_err(|e| tr!("lab-cannot-open", why = e))?;
     Ok(status.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(1))

@@ -131,8 +131,7 @@ impl Keeper {
         let text = command.to_string();
         let record = |refused| What::Command { text: text.clone(), by: by.into(), refused };
         let is_status = command == Command::Status;
-        let is_recorded =
-            !matches!(command, Command::Status | Command::Log(_) | Command::Ask(..));
+        let is_recorded = !matches!(command, Command::Status | Command::Log(_) | Command::Ask(..));
         let cause = is_recorded.then(|| self.report(None, record(None)));
         let result = tokio::task::spawn_blocking(move || backend.execute(&command)).await;
         events.recorded().await;

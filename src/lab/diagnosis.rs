@@ -48,6 +48,9 @@ impl Step {
     /// counts.
     pub fn halted(&self, context: &Context) -> Option<Message> {
         let (then, now) = (&context.start, &context.world);
+        if !now.unreachable().is_empty() {
+            return Some(Message::new("process.unknown").with("who", now.unreachable().join(", ")));
+        }
         let is_paused = |world: &World, name: &str| {
             world.processes.get(name).is_some_and(|one| one.state == Life::Paused)
         };

@@ -141,6 +141,9 @@ impl Course {
     /// Loads the labs in the folder that `TERRARIUM_LABS` names. Without that variable, loads the
     /// built-in labs and those of the course that the student has joined.
     pub fn of_environment() -> Result<Self, Bad> {
+        if super::real_machines::is_selected() {
+            return super::real_machines::course();
+        }
         if let Some(folder) = std::env::var_os("TERRARIUM_LABS") {
             return Self::from_folder(folder.as_ref());
         }

@@ -41,6 +41,7 @@ pub mod lint;
 pub mod pattern;
 pub mod progress;
 pub mod prove;
+pub(crate) mod real_machines;
 pub mod record;
 pub mod remedy;
 mod reset;

@@ -165,7 +165,9 @@ pub struct Progress {
 /// Returns the folder that holds all progress. If there is no home directory, returns a path that
 /// does not exist.
 pub fn folder() -> PathBuf {
-    state_folder::folder().unwrap_or_else(|| "/nonexistent".into()).join("progress")
+    // Work on real machines is kept apart from work on Terrarium's own engines.
+    let name = if super::real_machines::is_selected() { "progress-real" } else { "progress" };
+    state_folder::folder().unwrap_or_else(|| "/nonexistent".into()).join(name)
 }
 
 /// Returns the path of the student's essay on a lab.

@@ -85,7 +85,8 @@ impl RealWorld {
         let driver = Arc::new(Driver { machines, adapter, events: events.clone(), reported });
         driver.observe();
         let (folder, socket) = new_folder().map_err(failed)?;
-        let keeper = KeeperThread::start(folder.clone(), socket.into(), driver.clone(), (events, queue));
+        let keeper =
+            KeeperThread::start(folder.clone(), socket.into(), driver.clone(), (events, queue));
         let world = Self { driver, _keeper: keeper.map_err(failed)?, folder };
         relay::start(Arc::downgrade(&world.driver.machines), world.socket());
         let driver = Arc::downgrade(&world.driver);

@@ -412,7 +412,10 @@ fn setup(lab: &Lab, pages: &[&Page], values: &vars::Vars, texts: &Texts) -> Vec<
         list("containers", containers),
         list("values", values),
     ];
-    nodes.into_iter().chain(lists.into_iter().flatten()).collect()
+    let real = pages.iter().find_map(|page| page.evidence.start.real.as_ref()).map(|machines| {
+        texts.get(if machines.remote { "real-report-remote" } else { "real-report-local" })
+    });
+    real.into_iter().chain(nodes).chain(lists.into_iter().flatten()).collect()
 }
 
 /// Returns a view of one step. If an answer was changed after the outcome was visible, the view

@@ -23,7 +23,8 @@ impl Syllabus {
     /// Builds the syllabus when there is no course file. If `TERRARIUM_LABS` is set, all of its
     /// labs are graded; otherwise the seven original labs are.
     pub fn of_environment() -> Result<Self, Failure> {
-        let is_own = std::env::var_os("TERRARIUM_LABS").is_some();
+        let is_own = std::env::var_os("TERRARIUM_LABS").is_some()
+            || crate::lab::real_machines::is_selected();
         // The grades must not depend on whether the grader has also joined a course as a student.
         let known = match is_own {
             true => Course::of_environment().map_err(|bad| Failure::verbatim(bad, INVALID_LAB))?,

@@ -13,6 +13,7 @@ use crate::lab::check::question::come_out;
 use crate::lab::check::{Check, Context};
 use crate::lab::evidence::{Page, Witness};
 use crate::lab::progress::{self, Progress};
+use crate::lab::real_machines;
 use crate::lab::solve::{awaits, brought_about, holds, let_go_on, prepare, restore, type_all};
 use crate::lab::stage::Stage;
 use crate::lab::typing::{Attempt, postconditions};
@@ -223,6 +224,9 @@ impl Driver {
     }
 
     fn observe(&self, query: &Query) -> Observation {
+        if query.thorough {
+            real_machines::refresh(&*self.stage);
+        }
         let (context, step) = (self.context(), self.machine.view().step());
         let events = context.events.iter().filter(|event| query.commands.contains(&event.seq));
         let mut seen = Observation {
@@ -255,6 +259,8 @@ impl Driver {
             }
         };
         let result = Some(check.evaluate(&context)).filter(|_| !context.is_cancelled());
+        // A check that failed while a real server was unreachable has no result.
+        let result = result.filter(|it| it.passed || real_machines::refresh(&*self.stage));
         self.verdict = Some((context, witness));
         Input::Probed(result.map(|result| (result, progress::now())))
     }

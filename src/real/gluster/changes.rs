@@ -48,7 +48,14 @@ pub struct Tracker {
 impl Tracker {
     pub fn report(&mut self, who: &str, what: What) {
         let (seq, id) = (self.world.seq + 1, String::new());
-        self.world.apply(&Event { seq, id, who: who.into(), at: 0, cause: None, what: what.clone() });
+        self.world.apply(&Event {
+            seq,
+            id,
+            who: who.into(),
+            at: 0,
+            cause: None,
+            what: what.clone(),
+        });
         self.events.push((who.into(), what));
     }
 

@@ -37,8 +37,8 @@ impl Executor<'_> {
             Command::Start(names) => self.start(names),
             Command::Cut(links @ (Links::All | Links::Between(..))) => self.set_links(links, true),
             Command::Heal(links @ (Links::All | Links::Between(..))) => {
- self.set_links(links, false)
-}
+                self.set_links(links, false)
+            }
             Command::Ask(who, words) if who == RESETTER => {
                 self.reset(&serde_json::from_str(words.first()?).ok()?)
             }
@@ -53,7 +53,8 @@ impl Executor<'_> {
 
     /// Runs a script on each of the servers, in parallel. The script must exit with 0.
     pub fn run(&self, servers: &[Name], script: &str) -> Result<(), Message> {
-        let results = in_parallel(servers, |server| self.machines.run(server, script, SCRIPT_LIMIT));
+        let results =
+            in_parallel(servers, |server| self.machines.run(server, script, SCRIPT_LIMIT));
         servers.iter().zip(results).try_for_each(|(server, result)| match result {
             Ok(output) if output.status == 0 => Ok(()),
             Ok(output) => Err(Message::new("real-script-failed")
@@ -107,7 +108,8 @@ impl Executor<'_> {
             self.gluster.state.lock().tracker.killed.extend(signalled.clone());
         }
         for server in &servers {
-            let here = targets.iter().filter(|(_, it)| it.machine == *server && it.role != "server");
+            let here =
+                targets.iter().filter(|(_, it)| it.machine == *server && it.role != "server");
             let pids: Vec<String> = here.map(|(_, process)| process.pid.to_string()).collect();
             if !pids.is_empty() {
                 let script = format!("kill -{signal} {}", pids.join(" "));

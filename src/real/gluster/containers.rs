@@ -56,7 +56,8 @@ impl Tracker {
         let known = self.world.container.containers[name].clone();
         let details = details(found);
         let has_client = |target: &str| {
-            let mut clients = home.processes.iter().filter(|it| it.name == format!("mount:{target}"));
+            let mut clients =
+                home.processes.iter().filter(|it| it.name == format!("mount:{target}"));
             clients.any(|client| details.namespaces.get("pid") == Some(&client.namespace))
         };
         let room = file_systems(found, rootfs, has_client);
@@ -136,7 +137,9 @@ fn file_systems(
     };
     let mut all = FileSystems { rootfs, ..FileSystems::default() };
     for line in found.mounts.lines() {
-        let [device, target, fstype, ..] = line.split(' ').collect::<Vec<_>>()[..] else { continue };
+        let [device, target, fstype, ..] = line.split(' ').collect::<Vec<_>>()[..] else {
+            continue;
+        };
         let (source, dead) = match bound_from(target) {
             Some(source) => (source, false),
             None if fstype == "fuse.glusterfs" => (device, !has_client(target)),

@@ -102,7 +102,9 @@ impl Survey {
                 ("container", ..) => {
                     container = value;
                     let info = fields.next().unwrap_or_default().into();
-                    survey.containers.insert(value.into(), Container { info, ..Default::default() });
+                    survey
+                        .containers
+                        .insert(value.into(), Container { info, ..Default::default() });
                 }
                 ("config", _, Some(it)) => it.config = value.into(),
                 ("container-mounts", _, Some(it)) => it.mounts = value.into(),
@@ -194,7 +196,14 @@ fn file<'a>(kind: &str, fields: &mut impl Iterator<Item = &'a str>) -> Option<Fi
     let (size, time, path, text) = (fields.next()?, fields.next()?, fields.next()?, fields.next()?);
     let folder = kind == "d";
     let (size, written) = if folder { (0, 0) } else { (size.parse().ok()?, time.parse().ok()?) };
-    Some(File { path: from_root(path), size, written, folder, text: text.into(), ..File::default() })
+    Some(File {
+        path: from_root(path),
+        size,
+        written,
+        folder,
+        text: text.into(),
+        ..File::default()
+    })
 }
 
 /// Applies the output of `getfattr -d -e hex`, and puts the listing in its final order.
@@ -205,7 +214,8 @@ fn add_attributes(files: &mut Files, dump: &str) {
         let path = path.replace(r"\012", "\n").replace(r"\015", "\r").replace(r"\134", "\\");
         let path = from_root(&path);
         let Some(file) = files.list.iter_mut().find(|file| file.path == path) else { continue };
-        for (key, hex) in lines.filter_map(|line| line.strip_prefix("trusted.")?.split_once("=0x")) {
+        for (key, hex) in lines.filter_map(|line| line.strip_prefix("trusted.")?.split_once("=0x"))
+        {
             let byte = |at: usize| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok();
             let value: Vec<u8> = (0..hex.len()).step_by(2).filter_map(byte).collect();
             match (key, key.strip_prefix("afr.")) {
