@@ -52,6 +52,13 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
         What::Link(Link::Rule { from, to, rule }) => {
             (Paint::Bright, format!("{from} -> {to}  {}", self::rule(&say, rule)))
         }
+        What::Real(machines) if machines.unreachable.is_empty() => {
+            (Paint::Good, say("real-event-reachable", &[]))
+        }
+        What::Real(machines) => {
+            let servers = machines.unreachable.join(", ");
+            (Paint::Bright, say("real-event-unreachable", &[("servers", &servers)]))
+        }
         What::Lost { count } => (Paint::Bright, say("ev-lost", &[("count", &count.to_string())])),
         What::Raft(inner) => {
             raft(texts, &say, inner).unwrap_or_else(|| by_name(texts, &event.what))

@@ -201,6 +201,9 @@ fn way(canvas: &mut Canvas<'_>, scene: &Scene<'_>, brick: &Brick, at: Rect) {
     }
     canvas.settle();
     let (text, style) = match request::to(scene, &brick.name()) {
+        _ if scene.world.unreachable().contains(&brick.host) => {
+            ("?".into(), scene.of(Paint::Bright))
+        }
         _ if !up => ("✗".into(), scene.of(Paint::Bad)),
         Some((what, path, there)) => {
             let (mark, ground) = if there { ("✓ ", Paint::Good) } else { ("", Paint::Soft(1)) };
@@ -228,8 +231,10 @@ fn brick(
     files: &[File],
 ) {
     let (theme, brick, set) = (canvas.theme, &volume.bricks[i], colour(volume, i));
-    let down = volume.status == Status::Started && !scene.world.is_up(&brick.name());
+    let is_unknown = scene.world.unreachable().contains(&brick.host);
+    let down = is_unknown || volume.status == Status::Started && !scene.world.is_up(&brick.name());
     let (role, mark) = match process(scene, brick).map(|p| &p.state) {
+        _ if is_unknown => ("real-unknown", scene.of(Paint::Bright)),
         Some(State::Paused) => ("volume-brick-paused", scene.of(Paint::Bad)),
         _ if down => ("volume-brick-down", scene.of(Paint::Bad)),
         _ if volume.is_arbiter(i) => {

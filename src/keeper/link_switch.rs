@@ -90,6 +90,17 @@ impl Switch {
         Ok(Self { listener, held: RefCell::default(), frozen: Cell::new(false), rng })
     }
 
+    /// Creates a switch without a socket, for a world whose traffic never passes through the keeper.
+    pub fn unconnected() -> Self {
+        let rng = RefCell::new(StdRng::seed_from_u64(0));
+        Self {
+            listener: RefCell::default(),
+            held: RefCell::default(),
+            frozen: Cell::new(false),
+            rng,
+        }
+    }
+
     fn happens(&self, percent: u8) -> bool {
         percent > 0 && self.rng.borrow_mut().random_range(0..100) < percent
     }

@@ -37,6 +37,7 @@ pub(crate) mod playground;
 pub mod presenter;
 pub mod pty;
 
+mod real_banner;
 mod run;
 pub mod scene;
 mod screen_state;

@@ -61,7 +61,8 @@ pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
         }
     }
     overlay::view(&scene, &layout, buffer);
-    title(&scene, layout.title, buffer);
+    let beside_banner = super::real_banner::draw(&scene, world, layout.title, buffer);
+    title(&scene, beside_banner, buffer);
     key_row::draw(&scene, layout.keys, buffer);
     if ui.hall.is_some() {
         let [dim, text] = [Paint::Dim, Paint::Text].map(|paint| scene.of(paint).fg);
@@ -167,6 +168,9 @@ fn title(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
 
 fn clock(scene: &Scene<'_>) -> String {
     let world = scene.world;
+    if world.real.is_some() {
+        return String::new();
+    }
     if world.frozen {
         return scene.tr("clock-frozen");
     }

@@ -21,7 +21,7 @@ use crate::volume::xattr::{self, Pending};
 
 /// The largest number of files that are reported for a brick, and of entries that are reported for
 /// a union.
-const FILES: usize = 300;
+pub(crate) const FILES: usize = 300;
 const NAMES: usize = 100;
 /// A union's top directory is reported in full, and so is any directory with at most this many
 /// entries. In a larger directory, an entry is reported only if it is in a writable branch or in
@@ -173,7 +173,7 @@ fn amount(dir: &Path) -> (u64, u64) {
 }
 
 /// Returns the volumes in a mount table. A volume covered by another mount gets an empty name.
-fn volumes(table: &str) -> Vec<(String, String)> {
+pub(crate) fn volumes(table: &str) -> Vec<(String, String)> {
     let mut volumes = BTreeMap::new();
     for line in table.lines() {
         match line.split(' ').collect::<Vec<_>>()[..] {

@@ -96,6 +96,19 @@ pub enum What {
     Container(ContainerEvent),
     /// The keeper found that the contents of a disk have changed.
     Disk(DiskContents),
+    /// The world runs on real machines. This is reported when the world opens, and again whenever a
+    /// server stops or resumes answering.
+    Real(RealMachines),
+}
+
+/// The state of the real machines on which a world runs.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RealMachines {
+    /// True if the machines are reached with SSH, and false if they run on the user's computer.
+    pub remote: bool,
+    /// The servers that do not answer. Their state is unknown.
+    pub unreachable: Vec<Name>,
 }
 
 impl What {

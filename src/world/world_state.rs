@@ -70,6 +70,8 @@ pub struct World {
     pub container: container::Picture,
     /// The history of the storage timeline, oldest first.
     pub storage: Vec<StorageEra>,
+    /// The real machines on which the world runs. `None` if it runs Terrarium's own engines.
+    pub real: Option<event::RealMachines>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -241,6 +243,11 @@ impl World {
         self.processes.get(process).is_some_and(|process| process.state == State::Running)
     }
 
+    /// Returns the real servers that do not answer.
+    pub(crate) fn unreachable(&self) -> &[Name] {
+        self.real.as_ref().map_or(&[], |machines| &machines.unreachable)
+    }
+
     /// Returns true if both states would be drawn the same, apart from messages in flight.
     pub fn looks_like(&self, other: &Self) -> bool {
         (&self.union, &self.volume, &self.container)
@@ -278,6 +285,7 @@ impl World {
             What::Returned { lost } => (self.lost, self.left) = (lost.clone(), None),
             what if what.renews() => self.raft.eras.clear(),
             What::Command { .. } => {}
+            What::Real(machines) => self.real = Some(machines.clone()),
             What::Typed { folder, .. } if folder.starts_with('/') => self.folder.clone_from(folder),
             What::Typed { .. } => {}
             What::Clock { speed, frozen } => (self.speed, self.frozen) = (*speed, *frozen),

@@ -23,11 +23,15 @@ pub fn of(name: &str, dir: Option<&str>) -> Result<String, String> {
     let Some(dir) = dir else { return Ok(text) };
     // The kernel hides the attribute's other name, `trusted.glusterfs.pathinfo`, from ordinary
     // users.
-    let pathinfo = getfattr::value(&OsString::from(dir), b"glusterfs.pathinfo")
-        .map_err(|_| told("error-not-on-volume", &[("dir", dir)]))?;
+    let read = || getfattr::value(&OsString::from(dir), b"glusterfs.pathinfo").ok();
+    // In a lab on real machines, the directory is on another computer, which sends the attribute.
+    let sent = std::env::var_os("TERRARIUM_PATHINFO").map(OsString::into_encoded_bytes);
+    let is_remote = sent.is_some();
+    let pathinfo = sent.or_else(read).filter(|pathinfo| !pathinfo.is_empty());
+    let pathinfo = pathinfo.ok_or_else(|| told("error-not-on-volume", &[("dir", dir)]))?;
     let ranges = ranges(&String::from_utf8_lossy(&pathinfo));
     let Some(ranges) = ranges else {
-        if !std::path::Path::new(dir).is_dir() {
+        if !is_remote && !std::path::Path::new(dir).is_dir() {
             return Err(told("error-not-a-directory", &[("dir", dir)]));
         }
         return Ok(text + &told("hash-all", &[]) + "\n");
