@@ -3,6 +3,7 @@
 use fluent_bundle::FluentValue;
 use serde_json::Value;
 
+use super::safety;
 use super::theme::Paint;
 use crate::container::ContainerEvent;
 use crate::i18n::Texts;
@@ -10,6 +11,7 @@ use crate::i18n::size;
 use crate::raft::{EntryView, RaftEvent, Role};
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, LinkRule, Process};
+use crate::world::safety::SafetyEvent;
 use crate::world::{Event, What};
 
 /// Returns the colour and the description of an event.
@@ -53,6 +55,10 @@ pub fn describe(texts: &Texts, event: &Event) -> (Paint, String) {
             (Paint::Bright, format!("{from} -> {to}  {}", self::rule(&say, rule)))
         }
         What::Lost { count } => (Paint::Bright, say("ev-lost", &[("count", &count.to_string())])),
+        What::Safety(SafetyEvent::Switched(switch)) => {
+            (Paint::Bright, safety::switched(texts, switch))
+        }
+        What::Safety(SafetyEvent::Violated(found)) => (Paint::Bad, safety::violation(texts, found)),
         What::Raft(inner) => {
             raft(texts, &say, inner).unwrap_or_else(|| by_name(texts, &event.what))
         }

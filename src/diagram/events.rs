@@ -9,6 +9,7 @@ use crate::union::UnionEvent::{CopiedUp, WhiteoutMade};
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, Process};
 use crate::world::raft::{Era, Node};
+use crate::world::safety::{SafetyEvent, Violation};
 use crate::world::{Event, EventId, Name, What, World};
 
 /// How long the "why" page prefers a refusal to later events, in microseconds.
@@ -23,8 +24,8 @@ pub fn is_story(event: &Event) -> bool {
         What::Raft(
             Timer { .. } | Votes { .. } | Progress { .. } | Applied { .. } | Committed { index: 0 },
         ) => false,
-        What::Raft(State { why, .. }) => !["boot", "watched"].contains(&why.as_str()),
-        What::Disk(_) | What::Opened { .. } => false,
+        What::Raft(State { why, .. }) => !["boot", "watched", "unwatched"].contains(&why.as_str()),
+        What::Disk(_) | What::Opened { .. } | What::Raft(RaftEvent::Read { .. }) => false,
         What::Volume(VolumeEvent::Pool { .. } | VolumeEvent::Connection { up: true, .. }) => false,
         // Hide the commands that the lab runs for its own setup and checks.
         What::Command { by, .. } => by != "check",
@@ -74,11 +75,20 @@ pub fn decides(world: &World, event: &Event) -> bool {
         }),
         What::Raft(Vote { granted: false, .. } | Refused { .. } | Truncated { .. })
         | What::Volume(Healed { .. } | SplitBrain { .. }) => true,
+        What::Safety(_) => violation(event).is_some(),
         What::Union(happened) => matches!(happened, CopiedUp { .. } | WhiteoutMade { .. }),
         What::Process(Process::Ended { .. }) => {
             world.processes.get(&event.who).is_some_and(|one| one.role == "brick")
         }
         _ => false,
+    }
+}
+
+/// Returns the violation of a safety property that `event` reports, if any.
+pub fn violation(event: &Event) -> Option<&Violation> {
+    match &event.what {
+        What::Safety(SafetyEvent::Violated(violation)) => Some(violation),
+        _ => None,
     }
 }
 
@@ -174,7 +184,7 @@ fn mentioned(world: &World, text: &str) -> Option<Picture> {
         let contains_word = |directory: &String| Path::new(word).starts_with(directory);
         let is_server = word.strip_prefix("server").is_some_and(|n| n.parse::<u8>().is_ok());
         match word {
-            "redis-cli" | "redis-benchmark" | "nodes" | "renew" => Some(Picture::Cluster),
+            "redis-cli" | "redis-benchmark" | "nodes" | "renew" | "rule" => Some(Picture::Cluster),
             "aufs" | "union" => Some(Picture::Union),
             "gluster" | "glusterfs" => Some(Picture::Volume),
 

@@ -4,10 +4,10 @@
 use fluent_bundle::FluentValue;
 
 use super::describe::describe;
-use super::events::{decides, matter, written};
+use super::events::{decides, matter, violation, written};
 use super::node_state::{self, reaches};
-use super::partition;
 use super::scene::Scene;
+use super::{partition, safety};
 use crate::i18n::Texts;
 use crate::raft::{EntryView, RaftEvent, Role};
 use crate::world::event::LinkRule;
@@ -100,6 +100,14 @@ fn now(scene: &Scene<'_>) -> Sentences {
             });
             Sentences { head: say("say-nobody", &[]), rest: say(rest, &args), why }
         }
+        [(one, leads), (other, also), ..] if leads.term == also.term => {
+            let args = [
+                ("who", scene.texts.list(&[one.as_str(), other.as_str()]).into()),
+                ("term", leads.term.into()),
+            ];
+            let head = say("say-two", &[("count", leaders.len().into())]);
+            Sentences { head, rest: say("say-same-term", &args), why: String::new() }
+        }
         [(new, leads), (old, led), ..] => {
             let parted =
                 partition::groups(world).iter().any(|g| g.contains(old) && !g.contains(new));
@@ -139,6 +147,14 @@ pub fn done<'a>(scene: &Scene<'a>) -> Option<&'a str> {
 /// Returns the caption for a key moment at or just before the displayed moment.
 pub fn decided(scene: &Scene<'_>) -> Option<Sentences> {
     let event = scene.history.decided(scene.moment?)?;
+    if let Some(found) = violation(event) {
+        let head = safety::headline(&scene.texts, found.property);
+        return Some(Sentences {
+            head,
+            rest: String::new(),
+            why: safety::evidence(&scene.texts, found),
+        });
+    }
     let rest = verdict(scene, event).unwrap_or_else(|| describe(&scene.texts, event).1);
     Some(Sentences { head: scene.tr("decided"), rest, why: String::new() })
 }

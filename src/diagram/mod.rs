@@ -38,6 +38,7 @@ pub(crate) mod node_state;
 pub mod partition;
 pub mod recent_traffic;
 pub(crate) mod request;
+pub(crate) mod safety;
 pub(crate) mod scene;
 pub mod theme;
 mod timeline;

@@ -1,5 +1,8 @@
 //! What each [`Command`] does to the world.
 
+mod safety_rules;
+mod schedule;
+
 use std::net::SocketAddr;
 use std::rc::Rc;
 use std::time::Duration;
@@ -31,7 +34,11 @@ impl Keeper {
         command: Command,
         by: &str,
     ) -> Result<Value, Refusal> {
-        let text = command.to_string();
+        let text = match &command {
+            // The screen shows this text, so it must not reveal the rule or the node.
+            Command::Rule(switch) if switch.secret => "rule --secret".into(),
+            command => command.to_string(),
+        };
         let is_read_only = matches!(
             command,
             Command::Status | Command::Log(_) | Command::Ask(..) | Command::Server(_)
@@ -96,6 +103,11 @@ impl Keeper {
             Command::Thaw => self.set_clock(self.see(|world| world.speed), false).await,
             Command::Step(who, step) => self.step(&who, step).await,
             Command::Client(node, words) => self.client(&node, &words).await,
+            Command::Send(node, words) => {
+                self.send_request(&node, client_address(&node)?, words).await
+            }
+            Command::Exchange(node, peers, rounds) => self.exchange(&node, &peers, rounds).await,
+            Command::Rule(switch) => self.switch_rules(switch).await,
             Command::Status => {
                 self.read_disks().await;
                 Ok(self.status().await)
@@ -164,6 +176,7 @@ impl Keeper {
     }
 
     /// Restarts all nodes with empty logs, after clearing the link rules and thawing the world.
+    /// Removing a node's data also switches its safety rules on.
     async fn renew(self: &Rc<Self>) -> Result<Value, Refusal> {
         let names = self.processes.borrow().of_role("node");
         for name in names.iter().filter(|name| self.signal(name, None).is_ok()) {
@@ -216,6 +229,7 @@ impl Keeper {
         }
         for name in names {
             self.connected(name).await?;
+            self.await_route(name).await;
         }
         Ok(Value::Null)
     }
@@ -256,9 +270,7 @@ impl Keeper {
     }
 
     async fn client(&self, node: &str, words: &[String]) -> Result<Value, Refusal> {
-        let address =
-            machines::address(node).ok_or_else(|| refusal_about("error-not-a-node", node))?;
-        let reply = node_client::request(SocketAddr::from((address, CLIENT_PORT)), words);
+        let reply = node_client::request(client_address(node)?, words);
         unless_stopped(node, self.role_pid(node)?, reply).await
     }
 
@@ -301,4 +313,9 @@ impl Keeper {
         futures::future::join_all(asked).await;
         status
     }
+}
+
+fn client_address(node: &str) -> Result<SocketAddr, Refusal> {
+    let address = machines::address(node).ok_or_else(|| refusal_about("error-not-a-node", node))?;
+    Ok((address, CLIENT_PORT).into())
 }

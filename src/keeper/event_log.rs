@@ -14,6 +14,8 @@ use tokio::sync::mpsc::{Receiver, Sender, channel};
 
 use super::Keeper;
 use crate::world::date::now;
+use crate::world::monitor::Monitor;
+use crate::world::safety::{SafetyEvent, Violation};
 use crate::world::wire::FromKeeper;
 use crate::world::{Event, EventId, Journal, What, World, journal};
 
@@ -28,6 +30,7 @@ const SYNC: Duration = Duration::from_millis(100);
 pub struct Record {
     pub(super) world: World,
     journal: Journal,
+    monitor: Monitor,
     watchers: Vec<Watcher>,
     next: u64,
     unflushed: bool,
@@ -54,9 +57,16 @@ impl Record {
     /// Continues recording `world`, whose journal is in `dir`.
     pub fn open(world: World, dir: &Path) -> io::Result<Self> {
         let next = world.seq + 1;
+        let mut monitor = Monitor::default();
+        // A violation can involve events from before the world was closed. Replaying them takes
+        // time, so it is done only if a rule has been off.
+        if world.safety.was_weakened {
+            journal::replay(dir, |_, event| drop(monitor.see(&event)))?;
+        }
         Ok(Self {
             world,
             journal: Journal::open(dir)?,
+            monitor,
             watchers: Vec::new(),
             next,
             unflushed: false,
@@ -82,6 +92,13 @@ impl Record {
 
     pub fn is_watched(&self) -> bool {
         !self.watchers.is_empty()
+    }
+
+    /// Returns the violations of Raft's safety that `event` reveals. A student's own nodes are not
+    /// monitored, because their state is only inferred from their messages.
+    fn monitor(&mut self, event: &Event) -> Vec<Violation> {
+        let is_inferred = self.world.name == crate::world::OWN_NODE_WORLD;
+        if is_inferred { Vec::new() } else { self.monitor.see(event) }
     }
 
     fn take(&mut self, mut event: Event) {
@@ -132,6 +149,15 @@ impl Keeper {
     }
 
     pub(super) fn take(self: &Rc<Self>, event: Event) {
+        let violations = self.record.borrow_mut().monitor(&event);
+        let cause = (!violations.is_empty()).then(|| event.id.clone());
+        self.append(event);
+        for violation in violations {
+            self.report(cause.clone(), What::Safety(SafetyEvent::Violated(violation)));
+        }
+    }
+
+    fn append(self: &Rc<Self>, event: Event) {
         let mut record = self.record.borrow_mut();
         let lasting = event.what.is_lasting();
         if event.what.touches_disks() {

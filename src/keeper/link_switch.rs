@@ -10,7 +10,7 @@
 //! on the screen.
 
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
 use std::rc::Rc;
 use std::time::Duration;
@@ -47,8 +47,14 @@ pub struct Switch {
     listener: RefCell<Option<TcpListener>>,
     held: RefCell<VecDeque<Held>>,
     frozen: Cell<bool>,
+    /// For each link, the last message that arrived during a freeze, and the run of its sender.
+    last_admitted: RefCell<BTreeMap<(Name, Name), (EventId, Run)>>,
     rng: RefCell<StdRng>,
 }
+
+/// Identifies one run of a process: the number of times that the process has started. Message ids
+/// are unique only within a run.
+type Run = u32;
 
 /// A message that waits until it is delivered manually or the world thaws.
 #[derive(Clone)]
@@ -57,6 +63,7 @@ struct Held {
     lane: mpsc::Sender<Packet>,
     /// True if only the freeze holds the message, so that a thaw releases it.
     by_freeze: bool,
+    run: Run,
 }
 
 /// What to do with a held message.
@@ -87,7 +94,8 @@ impl Switch {
         let listener = TcpListener::bind((machines::switch(), machines::SWITCH_PORT)).await?;
         let (listener, rng) =
             (RefCell::new(Some(listener)), RefCell::new(StdRng::seed_from_u64(seed)));
-        Ok(Self { listener, held: RefCell::default(), frozen: Cell::new(false), rng })
+        let (held, last_admitted) = Default::default();
+        Ok(Self { listener, held, frozen: Cell::new(false), last_admitted, rng })
     }
 
     fn happens(&self, percent: u8) -> bool {
@@ -145,6 +153,11 @@ impl Keeper {
     ) {
         let (rule, speed) = (self.rule_of(&message), self.see(|world| world.speed));
         self.report_of(&message.from, cause, What::Link(Link::Sent(message.clone())));
+        if self.switch.frozen.get() {
+            let link = (message.from.clone(), message.to.clone());
+            let last = (message.id.clone(), self.run_of(&message.from));
+            self.switch.last_admitted.borrow_mut().insert(link, last);
+        }
         if rule.cut || self.switch.happens(rule.loss) {
             let why = if rule.cut { "cut" } else { "loss" };
             return self.report_dropped(&message, why);
@@ -164,7 +177,8 @@ impl Keeper {
 
     fn hold(self: &Rc<Self>, packet: Packet, lane: &mpsc::Sender<Packet>, by_freeze: bool) {
         let (who, id) = (packet.message.from.clone(), packet.message.id.clone());
-        self.switch.held.borrow_mut().push_back(Held { packet, lane: lane.clone(), by_freeze });
+        let held = Held { packet, lane: lane.clone(), by_freeze, run: self.run_of(&who) };
+        self.switch.held.borrow_mut().push_back(held);
         if !by_freeze {
             self.report_of(&who, None, What::Link(Link::Held { id }));
         }
@@ -338,6 +352,23 @@ impl Keeper {
             .map(|held| held.packet.message.clone())
             .filter(|message| self.may_arrive(message))
             .collect()
+    }
+
+    fn run_of(&self, name: &str) -> Run {
+        self.see(|world| world.processes.get(name).map_or(0, |process| process.starts))
+    }
+
+    /// Returns true if `id` is the last message from `from` to `to` that arrived during a freeze.
+    pub(super) fn was_last_admitted(&self, from: &str, to: &str, id: &str) -> bool {
+        let last = self.switch.last_admitted.borrow().get(&(from.into(), to.into())).cloned();
+        last == Some((id.into(), self.run_of(from)))
+    }
+
+    /// Returns true if the sender of a held message has restarted since it sent the message.
+    pub(super) fn is_from_earlier_run(&self, message: &Message) -> bool {
+        let held = self.switch.held.borrow();
+        let held = held.iter().find(|held| held.packet.message.id == message.id);
+        held.is_some_and(|held| held.run != self.run_of(&message.from))
     }
 
     fn may_arrive(&self, message: &Message) -> bool {

@@ -26,7 +26,8 @@ pub async fn request(address: SocketAddr, words: &[String]) -> Result<Value, Str
     }
 }
 
-async fn exchange(address: SocketAddr, words: &[String]) -> Result<Value, String> {
+/// Like [`request`], but without a timeout.
+pub async fn exchange(address: SocketAddr, words: &[String]) -> Result<Value, String> {
     let stream = TcpStream::connect(address).await.map_err(|e| format!("{address}: {e}"))?;
     let mut frames = Framed::new(stream, Resp2::default());
     let words =

@@ -45,6 +45,19 @@ impl Keeper {
         tokio::task::spawn_local(async move { keeper.retune().await });
     }
 
+    /// In slow motion or a frozen world, waits until a node that has just connected sends its
+    /// messages through the switch. Otherwise its first message could escape a freeze.
+    pub(super) async fn await_route(&self, name: &str) {
+        let is_node = self.roles.borrow().by_name.get(name).is_some_and(|role| role.kind == "node");
+        if is_node && self.see(|world| world.frozen || world.speed < 1.0) {
+            self.tune(name).await;
+            let via = Some((machines::switch(), machines::SWITCH_PORT).into());
+            if self.see(|world| world.frozen || world.speed < 1.0) {
+                self.send_setting(name, Ask::Route { to: "*".into(), via }).await;
+            }
+        }
+    }
+
     async fn tune(&self, name: &str) {
         let changes = self.roles.borrow_mut().by_name.get_mut(name).map(|role| {
             let wanted = self.wanted(name, &role.kind, &role.machine);

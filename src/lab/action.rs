@@ -368,7 +368,8 @@ fn all_follow(context: &Context) -> Result<(), String> {
 fn is_new(world: &World) -> bool {
     let is_new =
         |(name, node): (&Name, &Node)| world.runs(name) && node.term <= 1 && node.last() <= 1;
-    world.raft.nodes.iter().all(is_new) && world.links.rules.is_empty() && !world.frozen
+    let has_no_faults = world.links.rules.is_empty() && !world.safety.was_weakened;
+    world.raft.nodes.iter().all(is_new) && has_no_faults && !world.frozen
 }
 
 /// Freezes the clocks and empties the links, so that the next message on each link is one that the

@@ -90,6 +90,7 @@ const FAMILIES: &[&str] = &[
     "union",
     "volume",
     "container",
+    "safety",
 ];
 
 impl<'de> Deserialize<'de> for Pattern {

@@ -54,7 +54,8 @@ pub enum RaftEvent {
         voted_for: Option<NodeName>,
         leader: Option<NodeName>,
         /// The reason, as a message key: `election_timeout`, `won`, `higher_term`, `found_leader`,
-        /// `voted` or `split`.
+        /// `voted` or `split`. The reasons `boot`, `watched` and `unwatched` mark no change: the
+        /// node has started, or has entered or left detail mode.
         why: String,
     },
     /// The node granted or refused a vote (§5.2, §5.4.1).
@@ -100,6 +101,8 @@ pub enum RaftEvent {
     Asked { request: String, text: String, forwarded_to: Option<NodeName> },
     /// This node replied to a client.
     Answered { request: String, text: String },
+    /// This node, as the leader, served a read from the state after the entry at `index`.
+    Read { request: String, index: Index },
 }
 
 /// The maximum number of log entries that are reported and displayed.

@@ -10,6 +10,7 @@
 //! * [`message`]: the RPCs, with the fields of Figure 2; [`log`]: the log.
 //! * [`node`]: one server, with elections, replication, commitment and linearizable reads.
 //! * [`progress`]: flow control from the leader to one follower.
+//! * [`rules`]: the switches for six safety rules, which are all on by default.
 //! * [`effects`]: the work that a driver must do after a step, and its order.
 //! * [`kv`]: the state machine, which also detects duplicate requests (§8).
 //! * [`replica`]: a node with its state machine and clients. It forwards and retries requests.
@@ -26,6 +27,7 @@ pub mod node;
 pub mod progress;
 pub mod random;
 pub mod replica;
+pub mod rules;
 pub mod server;
 
 pub use event::{EntryView, Index, NodeName, RaftEvent, Role, TAIL, Term};

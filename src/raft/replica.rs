@@ -24,6 +24,7 @@ use super::kv::{Command, Machine, Reply};
 use super::log::Snapshot;
 use super::message::{ClientRequest, Entry, Message, Outgoing, Payload, Request, RequestId};
 use super::node::{ELECTION_TIMEOUT, Node, NotLeader};
+use super::rules::Rules;
 
 /// Ticks after which an unanswered request is sent again: the longest election timeout.
 const RETRY: u64 = *ELECTION_TIMEOUT.end();
@@ -115,6 +116,11 @@ impl Replica {
     pub fn watch(&mut self, watched: bool) {
         self.watched = watched;
         self.node.watch(watched);
+    }
+
+    /// Sets the safety rules that the node follows from now on.
+    pub fn set_rules(&mut self, rules: Rules) {
+        self.node.set_rules(rules);
     }
 
     /// Returns the number of pending client requests.
@@ -284,6 +290,10 @@ impl Replica {
         for read in std::mem::take(&mut effects.readable) {
             let Some((origin, id, command)) = self.reads.remove(&read) else { continue };
             let reply = self.machine.read(&command);
+            if self.watched {
+                let (request, index) = (id.to_string(), self.machine.applied());
+                effects.events.push(RaftEvent::Read { request, index });
+            }
             if origin == *self.node.name() {
                 self.answer(id, Ok(reply), effects);
             } else {

@@ -48,12 +48,16 @@ pub enum Verb {
     Up,
     Down,
     Hall,
+    Violation,
 }
 
 impl Verb {
     /// Returns whether the verb applies to Raft nodes.
     pub fn is_for_nodes(self) -> bool {
-        matches!(self, Self::Node | Self::Kill | Self::Start | Self::Cut | Self::Heal)
+        matches!(
+            self,
+            Self::Node | Self::Kill | Self::Start | Self::Cut | Self::Heal | Self::Violation
+        )
     }
 
     /// Returns the verb's name in kebab case (`shell-up`). The message id of the verb's description

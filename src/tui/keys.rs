@@ -70,6 +70,7 @@ pub const TABLE: &[Row] = &[
     row(Menu, &["y"], Verb::Why),
     row(Menu, &["left", "right", "up", "down", "home", "pageup", "pagedown"], Verb::Time),
     row(Menu, &["t"], Verb::Decisive),
+    row(Menu, &["v"], Verb::Violation),
     row(Menu, &["m"], Verb::Share),
     row(Menu, &["P"], Verb::Hall),
     row(Menu, &["u"], Verb::Undo),

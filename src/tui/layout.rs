@@ -20,6 +20,7 @@ use ratatui::layout::Rect;
 
 use crate::world::World;
 
+use super::banner;
 use super::pane_order::order;
 use super::panes::guide;
 use super::scene::Scene;
@@ -53,6 +54,8 @@ pub struct Layout {
     /// The timeline.
     pub eras: Rect,
     pub shell: Rect,
+    /// The rows that show disabled safety rules and violated properties.
+    pub banner: Rect,
 }
 
 impl Layout {
@@ -77,6 +80,17 @@ fn is_large((width, height): (u16, u16)) -> bool {
 impl Ui {
     /// Returns the current layout.
     pub fn layout(&self, world: &World) -> Layout {
+        let mut layout = self.layout_without_banner(world);
+        let donor = match layout.panes.first_mut() {
+            Some((_, zoomed)) if layout.shell.is_empty() => zoomed,
+            _ => &mut layout.shell,
+        };
+        let (banner, rest) = split(*donor, banner::height(world, donor.height));
+        *donor = rest;
+        Layout { banner, ..layout }
+    }
+
+    fn layout_without_banner(&self, world: &World) -> Layout {
         let (width, height) = self.size;
         if too_small(self.size) {
             return Layout::default();

@@ -21,6 +21,7 @@
 
 pub mod action;
 mod asciicast;
+mod banner;
 pub mod demo;
 mod draw;
 pub mod host;

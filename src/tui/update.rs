@@ -14,7 +14,7 @@ use crossterm::event::{KeyCode, KeyEvent};
 use crate::lab::progress::State;
 use crate::lab::session::{Outcome, Phase, QuestionLine};
 use crate::lab::{Lang, View};
-use crate::world::World;
+use crate::world::{What, World};
 
 pub use menu::VIEW_ONLY;
 
@@ -33,7 +33,11 @@ const WORD: u64 = 1_000_000;
 pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
     let mut effects = vec![];
     // Events and clock ticks are frequent, so skip the layout for them.
-    let moves = !matches!(action, Action::Event(_) | Action::Time(_));
+    let moves = match &action {
+        // These events can show or hide the banner, which takes its rows from the shell.
+        Action::Event(event) => matches!(event.what, What::Safety(_)) || event.what.renews(),
+        action => !matches!(action, Action::Time(_)),
+    };
     match action {
         Action::Key(key) => effects = self::key(ui, world, key),
         Action::Paste(text) => effects = typing::paste(ui, &text),

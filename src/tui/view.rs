@@ -13,7 +13,6 @@ use unicode_width::UnicodeWidthStr;
 use crate::lab::progress::State;
 use crate::world::World;
 
-use super::key_row;
 use super::layout::{Layout, too_small};
 use super::overlay;
 use super::panes::{ground, guide, put, shell};
@@ -23,6 +22,7 @@ use super::scene::Scene;
 use super::screen_state::{Page, Place, Ui};
 use super::theme::Paint;
 use super::width::{clip, columns};
+use super::{banner, key_row};
 
 /// Draws the screen.
 pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
@@ -53,6 +53,7 @@ pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
                 guide::view(&scene, layout.guide, buffer);
             }
             layout.panes.iter().for_each(|(pane, area)| (pane.pane().draw)(&scene, *area, buffer));
+            banner::draw(&scene, world, layout.banner, buffer);
             // If the user has rewound, the timeline also shows the events after the displayed
             // moment. During automatic slow motion, the timeline must not reveal those events.
             let world = if scene.past { world } else { scene.world };

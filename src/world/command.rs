@@ -12,6 +12,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use super::Name;
+use super::safety::{Rule, Switch};
 use crate::i18n::Message;
 
 /// A request to the world. The module documentation describes its text form.
@@ -20,7 +21,8 @@ use crate::i18n::Message;
 pub enum Command {
     /// `nodes N`: starts the Raft nodes n1…nN, unless they are already running.
     Nodes(usize),
-    /// `renew`: restarts all nodes with empty logs and clears all link rules.
+    /// `renew`: restarts all nodes with empty logs, clears all link rules, and switches all safety
+    /// rules on.
     Renew,
     /// `start WHO…`: restarts processes that have exited.
     Start(Vec<Name>),
@@ -68,7 +70,17 @@ pub enum Command {
     Ask(Name, Vec<String>),
     /// `dup WHICH`: delivers a copy of one held message and keeps the message held.
     Dup(Which),
+    /// `rule RULE|all on|off [NODE…] [--secret]`: switches safety rules of Raft.
+    Rule(Switch),
+    /// `exchange NODE PEERS [ROUNDS]`: in a frozen world, delivers the node's messages to the peers
+    /// and then their replies. The node's messages to other nodes are dropped.
+    Exchange(Name, Vec<Name>, u8),
+    /// `send NODE WORD…`: in a frozen world, sends a request without waiting for the reply.
+    Send(Name, Vec<String>),
 }
+
+/// The maximum number of round trips of one `exchange`.
+const ROUNDS: u8 = 20;
 
 /// A set of directed links.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -147,6 +159,9 @@ pub const VERBS: &[(&str, &str, &str)] = &[
     ("thaw", "", "thaw"),
     ("step", "WHO [tick|message|timer]", "step n1 timer"),
     ("client", "NODE WORD…", "client n1 SET x 5"),
+    ("send", "NODE WORD…", "send n1 SET x 5"),
+    ("exchange", "NODE PEERS [ROUNDS]", "exchange n1 n2,n3"),
+    ("rule", "[RULE on|off [NODE…]]", "rule one-vote off"),
     ("server", "NAME", "server server2"),
     ("ask", "WHO WORD…", "ask n1 status"),
     ("on", "SERVER COMMAND…", "on server2 gluster peer status"),
@@ -221,6 +236,27 @@ impl Command {
             ("client", [node, words @ ..]) if !words.is_empty() => {
                 Self::Client((*node).into(), names(words))
             }
+            ("send", [node, words @ ..]) if !words.is_empty() => {
+                Self::Send((*node).into(), names(words))
+            }
+            ("exchange", [node, peers, rounds @ ..]) if rounds.len() <= 1 => {
+                let Links::Between(mut node, peers) = links_of(&[node, peers])? else {
+                    return Err(usage_error());
+                };
+                let rounds = rounds.first().unwrap_or(&"1");
+                let rounds = read(rounds, |n| (1..=ROUNDS).contains(n), "error-rounds")?;
+                let only = node.pop().filter(|_| node.is_empty());
+                Self::Exchange(only.ok_or_else(usage_error)?, peers, rounds)
+            }
+            ("rule", [rule, state @ ("on" | "off"), rest @ ..]) => {
+                let nodes = rest.iter().filter(|word| **word != "--secret");
+                Self::Rule(Switch {
+                    rules: rules_of(rule)?,
+                    on: *state == "on",
+                    nodes: nodes.flat_map(|who| who.split(',')).map(Name::from).collect(),
+                    secret: rest.contains(&"--secret"),
+                })
+            }
             ("status", []) => Self::Status,
             ("log", [node]) => Self::Log((*node).into()),
             ("server", [name]) => Self::Server((*name).into()),
@@ -245,6 +281,9 @@ impl Command {
             Self::Step(who, _) | Self::Client(who, _) | Self::Log(who) | Self::Ask(who, _) => {
                 vec![who]
             }
+            Self::Send(who, _) => vec![who],
+            Self::Exchange(who, peers, _) => std::iter::once(who).chain(peers).collect(),
+            Self::Rule(switch) => switch.nodes.iter().collect(),
             _ => Vec::new(),
         }
     }
@@ -282,6 +321,16 @@ impl fmt::Display for Command {
             Self::Thaw => write!(f, "thaw"),
             Self::Step(who, step) => write!(f, "step {who} {}", format!("{step:?}").to_lowercase()),
             Self::Client(node, words) => write!(f, "client {node} {}", words.join(" ")),
+            Self::Send(node, words) => write!(f, "send {node} {}", words.join(" ")),
+            Self::Exchange(node, peers, 1) => write!(f, "exchange {node} {}", peers.join(",")),
+            Self::Exchange(node, peers, n) => write!(f, "exchange {node} {} {n}", peers.join(",")),
+            Self::Rule(Switch { rules, on, nodes, secret }) => {
+                let names: Vec<&str> = rules.iter().map(|rule| rule.name()).collect();
+                let rules = if *rules == Rule::ALL { "all".into() } else { names.join(",") };
+                write!(f, "rule {rules} {}", if *on { "on" } else { "off" })?;
+                let mut rest = nodes.iter().map(String::as_str).chain(secret.then_some("--secret"));
+                rest.try_for_each(|word| write!(f, " {word}"))
+            }
             Self::Status => write!(f, "status"),
             Self::Log(node) => write!(f, "log {node}"),
             Self::Server(name) => write!(f, "server {name}"),
@@ -342,6 +391,17 @@ fn links_of(words: &[&str]) -> Result<Links, Malformed> {
     links.filter(joins_two).ok_or_else(why)
 }
 
+/// Parses `all`, or names of safety rules that are separated by commas.
+fn rules_of(word: &str) -> Result<Vec<Rule>, Malformed> {
+    let rule = |name: &str| {
+        Rule::ALL.into_iter().find(|rule| rule.name() == name).ok_or_else(|| {
+            let all = Rule::ALL.map(Rule::name).join(", ");
+            Message::new("error-no-rule").with("word", name).with("all", all).to_string()
+        })
+    };
+    if word == "all" { Ok(Rule::ALL.into()) } else { word.split(',').map(rule).collect() }
+}
+
 /// Parses the name of one machine.
 fn one(word: &str) -> Option<Name> {
     (!word.is_empty() && !word.starts_with('-') && !word.contains(['>', '#', '%', ',']))
@@ -379,6 +439,9 @@ mod tests {
             "drop --from n1 --to n2",
             "deliver",
             "dup n1#42",
+            "rule all on",
+            "rule one-vote,up-to-date off n1 n3 --secret",
+            "exchange n1 n2 3",
         ];
         for line in examples.chain(more) {
             assert_eq!(line.parse::<Command>().map(|c| c.to_string()).as_deref(), Ok(line));
@@ -407,6 +470,9 @@ mod tests {
             ("cut --from n1", "is not a set of links"),
             ("delay n1 n2", "`n2` is not a delay"),
             ("speed 7", "`7` is not a speed from 0.001 to 1"),
+            ("rule vote off", "`vote` is not a safety rule"),
+            ("exchange n1 n2 0", "from 1 to 20"),
+            ("exchange n1,n2 n3", "does not match `exchange NODE"),
             ("drop n1 n2 300%", "0% to 100%"),
         ] {
             let said = line.parse::<Command>().unwrap_err().to_string();

@@ -96,6 +96,8 @@ pub enum What {
     Container(ContainerEvent),
     /// The keeper found that the contents of a disk have changed.
     Disk(DiskContents),
+    /// A safety rule of Raft was switched, or a safety property was violated.
+    Safety(super::safety::SafetyEvent),
 }
 
 impl What {
@@ -104,7 +106,8 @@ impl What {
     pub fn is_lasting(&self) -> bool {
         match self {
             Self::Opened { .. } | Self::Closed | Self::Returned { .. } | Self::Typed { .. } => true,
-            Self::Clock { .. } | Self::Process(_) => true,
+            Self::Clock { .. } | Self::Process(_) | Self::Safety(_) => true,
+            Self::Command { .. } => self.renews(),
             Self::Link(link) => matches!(link, Link::Rule { .. }),
             Self::Container(happened) => matches!(happened, ContainerEvent::Room(_)),
             _ => false,

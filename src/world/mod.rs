@@ -9,6 +9,8 @@
 //!   grammar.
 //! * [`world_state`] defines the `World`. [`raft`], [`union`], [`volume`] and [`container`] hold
 //!   its four large parts, and [`storage_era`] the history for the storage timeline.
+//! * [`safety`] holds the Raft rules that are switched off, and [`monitor`] detects violations of
+//!   Raft's safety properties.
 //! * [`disks`] describes the files on bricks, branches and containers.
 //! * [`wire`] defines the protocols. Roles use them through [`reporter`], and clients through
 //!   [`client`].
@@ -27,8 +29,11 @@ pub mod disks;
 pub mod event;
 pub mod journal;
 pub mod moment;
+pub mod monitor;
 pub mod raft;
 pub mod reporter;
+mod requests;
+pub mod safety;
 pub mod state_folder;
 pub mod status;
 pub mod storage_era;

@@ -195,6 +195,7 @@ impl Node {
             }
             RaftEvent::Vote { .. }
             | RaftEvent::Refused { .. }
+            | RaftEvent::Read { .. }
             | RaftEvent::Asked { .. }
             | RaftEvent::Answered { .. } => {}
         }

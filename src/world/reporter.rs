@@ -77,6 +77,11 @@ impl Reporter {
         Self::new(name, None)
     }
 
+    /// Creates a reporter that puts its events into `queue`, for a simulation.
+    pub fn to_queue(name: &str, queue: SyncSender<ToKeeper>) -> Self {
+        Self::new(name, Some(queue))
+    }
+
     /// Connects to the keeper at `socket` and introduces the role. For each question from the
     /// keeper, the `asked` callback is called on a separate thread. When the connection ends, the
     /// callback is dropped and later events are discarded.
@@ -128,7 +133,9 @@ impl Reporter {
         if lost > 0
             && queue.try_send(self.event(self.next_id(), None, What::Lost { count: lost })).is_err()
         {
-            self.shared.lost.fetch_add(lost, Relaxed);
+            // Drop this event too, so that no event after a gap arrives before the gap is reported.
+            self.shared.lost.fetch_add(lost + 1, Relaxed);
+            return id;
         }
         match queue.try_send(self.event(id.clone(), cause, what)) {
             Ok(()) => self.shared.queued.fetch_add(1, Relaxed),

@@ -16,6 +16,8 @@ impl World {
     ///  nodes: [{name, alive, pid, state}],
     ///  processes: [{name, role, machine, pid, state}],
     ///  links: [{from, to, cut, held, delay_ms, loss, dup}],
+    ///  safety: {rules_off: [{rule, nodes, all_nodes}], secret_nodes,
+    ///           violations: [{property, nodes, terms, entries, read, answer}]},
     ///  containers: [{name, state, pid, template, rootfs, fstype, layers, addresses, namespaces,
     ///                own: {branch, bytes, names}, mounts: [{target, source, fstype, dead}],
     ///                processes: [[pid inside, command]], attached, starts}]}
@@ -49,6 +51,7 @@ impl World {
             "speed": self.speed, "frozen": self.frozen, "nodes": Vec::from_iter(nodes),
             "processes": Vec::from_iter(processes), "containers": Vec::from_iter(containers),
             "links": Vec::from_iter(links), "in_flight": self.links.flying.len(),
+            "safety": self.safety.summary(self.raft.nodes.len()),
         })
     }
 

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::disks::DiskContents;
 use super::event::{self, LinkRule, Message, Recipe, in_time};
+use super::safety::Safety;
 use super::storage_era::{self, Storage, StorageEra};
 use super::{Event, Name, What, container, raft, union, volume};
 use crate::container::ContainerEvent;
@@ -70,6 +71,7 @@ pub struct World {
     pub container: container::Picture,
     /// The history of the storage timeline, oldest first.
     pub storage: Vec<StorageEra>,
+    pub safety: Safety,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -276,7 +278,8 @@ impl World {
             }
             What::Closed => self.closed(),
             What::Returned { lost } => (self.lost, self.left) = (lost.clone(), None),
-            what if what.renews() => self.raft.eras.clear(),
+            what if what.renews() => (self.raft.eras, self.safety) = Default::default(),
+            What::Safety(happening) => self.safety.apply(happening),
             What::Command { .. } => {}
             What::Typed { folder, .. } if folder.starts_with('/') => self.folder.clone_from(folder),
             What::Typed { .. } => {}

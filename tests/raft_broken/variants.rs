@@ -27,12 +27,7 @@ pub const VARIANTS: &[Variant] = &[
     },
     Variant {
         name: "§5.2: a vote is not persisted",
-        edits: &[(
-            ELECTION,
-            "self.voted_for = Some(candidate.into());
-            self.persist_hard_state();",
-            "self.voted_for = Some(candidate.into());",
-        )],
+        edits: &[(ELECTION, "self.rules.is_on(Rule::SaveVote)", "false")],
     },
     Variant {
         name: "§5.2: one vote less than a majority is enough",

@@ -24,6 +24,7 @@ raft-bad-peer = expected NAME=ADDRESS:PORT, such as n2=127.0.0.2:7400
 raft-bad-speed = expected a speed between 0.001 and 1
 raft-listen = cannot listen on { $address }: { $why }; check whether another node is using that address
 raft-bad-snapshot = the snapshot at index { $index } cannot be read ({ $why }); move the node's data folder away to start with an empty log
+raft-rules-file = cannot read the safety rules in { $path }: { $why }; remove the file to switch all rules on
 raft-data-in-use = { $path } is in use; check whether this node is already running
 raft-data-missing = { $path } does not contain a Raft log
 raft-data-owner = { $path } belongs to node { $owner }; give each node its own folder

@@ -635,3 +635,35 @@ demo-no-home = cannot find a folder for saved state; set HOME or XDG_STATE_HOME 
 # Arbiter volumes
 volume-arbiter = arbiter
 volume-arbiter-rest = Each file has 2 copies; the arbiter stores only names and metadata.
+
+# Raft's safety rules and properties.
+verb-violation = rewind to a safety violation
+violation-none = No safety violation has been recorded since this screen opened.
+banner-rules = RULE OFF: { $rules }
+banner-names = OFF: { $rules }
+banner-count = RULES OFF: { $n }
+banner-violated = { $what } Esc { $key } rewinds
+rule-off-everywhere = { $rule }, on all nodes
+rule-off-on = { $rule }, on { $nodes }
+rule-off-secret = { $n ->
+    [one] one undisclosed node ignores a safety rule
+    *[other] { $n } undisclosed nodes ignore a safety rule
+    }
+ev-rule-on = safety rule switched on: { $rules } ({ $nodes })
+ev-rule-off = safety rule switched off: { $rules } ({ $nodes })
+ev-raft-read = serves a read from its state at index { $index }
+say-same-term = { $who } both lead term { $term }.
+property-election = Election Safety
+property-append-only = Leader Append-Only
+property-matching = Log Matching
+property-completeness = Leader Completeness
+property-state-machine = State Machine Safety
+property-linearizability = Linearizability
+violated = { $property } is violated.
+violated-entry = "{ $text }" (term { $term })
+violated-election = { $node } and { $other } were both elected leader in term { $term }.
+violated-append-only = { $node }, the leader of term { $term }, removed { $entry } from index { $index } of its own log.
+violated-matching = Both logs have term { $term } at index { $shared }, but at index { $index }, { $node } has { $entry } and { $other } has { $rival }.
+violated-completeness = { $node } leads term { $term } without { $entry } at index { $index }, which { $other } committed in term { $earlier }.
+violated-state-machine = At index { $index }, { $node } applied { $entry } but { $other } applied { $rival }.
+violated-linearizability = { $node } answered "{ $read }" with { $answer }, although { $entry } at index { $index } was acknowledged before the read began.

@@ -44,6 +44,7 @@ raft-bad-peer = 格式应为 NAME=ADDRESS:PORT，例如 n2=127.0.0.2:7400
 raft-bad-speed = 速度应在 0.001 到 1 之间
 raft-listen = 无法监听 { $address }：{ $why }；请检查是否有其他节点占用了该地址
 raft-bad-snapshot = 无法读取索引 { $index } 处的快照（{ $why }）；移走该节点的数据目录后，节点将以空日志启动
+raft-rules-file = 无法读取 { $path } 中的安全规则：{ $why }；删除该文件即可开启所有规则
 raft-data-in-use = { $path } 正被占用；请检查该节点是否已在运行
 raft-data-missing = { $path } 中没有 Raft 日志
 raft-data-owner = { $path } 属于节点 { $owner }；请为每个节点使用单独的目录

@@ -623,3 +623,32 @@ demo-no-home = 找不到用于保存状态的目录；请把 HOME 或 XDG_STATE_
 # Arbiter volumes
 volume-arbiter = 仲裁 brick
 volume-arbiter-rest = 每个文件有 2 个副本；仲裁 brick 只保存文件名和元数据。
+
+# Raft's safety rules and properties.
+verb-violation = 回看安全性被破坏的时刻
+violation-none = 本次打开界面以来，没有记录到安全性被破坏。
+banner-rules = 规则已关闭：{ $rules }
+banner-names = 已关闭：{ $rules }
+banner-count = { $n } 条规则已关闭
+banner-violated = { $what }Esc { $key } 回看
+rule-off-everywhere = { $rule }（所有节点）
+rule-off-on = { $rule }（{ $nodes }）
+rule-off-secret = 有 { $n } 个节点不遵守某条安全规则（不公开是哪个节点）
+ev-rule-on = 开启安全规则 { $rules }（{ $nodes }）
+ev-rule-off = 关闭安全规则 { $rules }（{ $nodes }）
+ev-raft-read = 用索引 { $index } 处的状态处理读请求
+say-same-term = { $who } 都是 term { $term } 的 leader。
+property-election = 选举安全性
+property-append-only = leader 只追加特性
+property-matching = 日志匹配特性
+property-completeness = leader 完整性
+property-state-machine = 状态机安全性
+property-linearizability = 线性一致性
+violated = { $property }被破坏。
+violated-entry = “{ $text }”（term { $term }）
+violated-election = { $node } 和 { $other } 都在 term { $term } 当选 leader。
+violated-append-only = term { $term } 的 leader { $node } 从自己的日志中删除了索引 { $index } 处的{ $entry }。
+violated-matching = 两份日志在索引 { $shared } 处都是 term { $term }，但在索引 { $index } 处，{ $node } 是{ $entry }，{ $other } 是{ $rival }。
+violated-completeness = term { $term } 的 leader { $node } 缺少索引 { $index } 处的{ $entry }，而 { $other } 已在 term { $earlier } 提交了该条目。
+violated-state-machine = 在索引 { $index } 处，{ $node } 应用了{ $entry }，{ $other } 却应用了{ $rival }。
+violated-linearizability = { $node } 对“{ $read }”的回复是 { $answer }，但在这次读取开始之前，索引 { $index } 处的{ $entry }已得到确认。

@@ -3,6 +3,7 @@
 use super::{Node, State};
 use crate::raft::event::{Index, NodeName, RaftEvent, Term};
 use crate::raft::message::Rpc;
+use crate::raft::rules::Rule;
 
 /// A candidate's state: the votes that it has received.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
@@ -52,10 +53,12 @@ impl Node {
     ) {
         let refusal = self.reason_to_refuse(candidate, term, last_index, last_term);
         let (vote_granted, why) = (refusal.is_none(), refusal.unwrap_or_default().to_owned());
-        let changed = vote_granted && self.voted_for.is_none();
+        let changed = vote_granted && self.voted_for.as_deref() != Some(candidate);
         if vote_granted {
             self.voted_for = Some(candidate.into());
-            self.persist_hard_state();
+            if self.rules.is_on(Rule::SaveVote) {
+                self.persist_hard_state();
+            }
             self.restart_timer();
         }
         let vote =
@@ -77,11 +80,13 @@ impl Node {
         last_index: Index,
         last_term: Term,
     ) -> Option<&'static str> {
+        let has_voted = self.voted_for.as_deref().is_some_and(|voted| voted != candidate);
+        let is_behind = !self.log.is_up_to_date(last_index, last_term);
         if term < self.current_term {
             Some("stale_term")
-        } else if self.voted_for.as_deref().is_some_and(|voted| voted != candidate) {
+        } else if has_voted && self.rules.is_on(Rule::OneVote) {
             Some("already_voted")
-        } else if !self.log.is_up_to_date(last_index, last_term) {
+        } else if is_behind && self.rules.is_on(Rule::UpToDate) {
             Some("log_not_up_to_date")
         } else {
             None

@@ -5,6 +5,7 @@ use bytes::BytesMut;
 use super::Node;
 use crate::raft::event::{Index, NodeName, RaftEvent, Role, TAIL, Term};
 use crate::raft::message::{AppendOutcome, Entry, Rpc};
+use crate::raft::rules::Rule;
 
 /// A follower's state. `leader` is `None` until a message from the leader arrives.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
@@ -47,7 +48,8 @@ impl Node {
     /// "If AppendEntries RPC received from new leader: convert to follower" (Figure 2), and reset
     /// the election timer.
     pub(super) fn follow_leader(&mut self, leader: &str) {
-        assert_ne!(self.role(), Role::Leader, "two leaders in term {} (§5.2)", self.current_term);
+        let (is_rival, term) = (self.role() == Role::Leader, self.current_term);
+        assert!(!is_rival || self.rules.weakened, "two leaders in term {term} (§5.2)");
         if self.leader().is_none_or(|known| known != leader) {
             self.become_follower(Some(leader.into()), "found_leader");
         }
@@ -85,7 +87,7 @@ impl Node {
     /// committed, so they always agree.
     fn disagreement(&self, index: Index, term: Term) -> Option<Index> {
         match self.log.term_at(index) {
-            Some(own) if own == term => None,
+            Some(own) if own == term || !self.rules.is_on(Rule::Consistency) => None,
             Some(_) => Some(self.log.first_of_term(index).max(self.commit_index + 1)),
             None if index < self.log.base().0 => None,
             None => Some(self.log.last_index() + 1),
@@ -101,7 +103,8 @@ impl Node {
         let skip = entries.iter().take_while(known).count();
         let Some(first) = entries.get(skip).map(|e| e.index) else { return };
         if first <= self.log.last_index() {
-            assert!(first > self.commit_index, "a committed entry is never removed (§5.4)");
+            let may_remove = first > self.commit_index || self.rules.weakened;
+            assert!(may_remove, "a committed entry is never removed (§5.4)");
             self.log.truncate(first);
             self.emit(|| RaftEvent::Truncated { from: first });
         }

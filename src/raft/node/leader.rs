@@ -7,6 +7,7 @@ use super::{HEARTBEAT, Node, State};
 use crate::raft::event::{Index, NodeName, RaftEvent, Term};
 use crate::raft::message::{AppendOutcome, Entry, Message, Outgoing, Payload, Rpc};
 use crate::raft::progress::{Mode, Progress};
+use crate::raft::rules::Rule;
 
 /// The maximum number of entries in one message.
 const BATCH_ENTRIES: usize = 1024;
@@ -28,9 +29,13 @@ impl Node {
         let last = self.log.last_index();
         let progress =
             self.config.peers.iter().map(|peer| (peer.clone(), Progress::new(last))).collect();
-        self.state = State::Leader(Leader { progress, reads: Reads::new(last + 1) });
+        let needs_noop = self.rules.is_on(Rule::CommitOwnTerm);
+        let reads = Reads::new(last + Index::from(needs_noop));
+        self.state = State::Leader(Leader { progress, reads });
         self.emit_state("won");
-        self.append_as_leader(vec![Payload::Noop]);
+        if needs_noop {
+            self.append_as_leader(vec![Payload::Noop]);
+        }
         self.heartbeat();
         self.advance_commit();
     }
@@ -174,7 +179,8 @@ impl Node {
         matched.push(self.log.last_index());
         matched.sort_unstable_by(|a, b| b.cmp(a));
         let n = matched[self.majority() - 1];
-        if n > self.commit_index && self.log.term_at(n) == Some(self.current_term) {
+        let is_own_term = self.log.term_at(n) == Some(self.current_term);
+        if n > self.commit_index && (is_own_term || !self.rules.is_on(Rule::CommitOwnTerm)) {
             self.commit_to(n);
             self.confirm_reads();
         }

@@ -35,6 +35,7 @@ use super::log::{Log, Snapshot};
 use super::message::{Entry, Message, Outgoing, Payload, Rpc};
 use super::progress::Progress;
 use super::random::Chance;
+use super::rules::Rules;
 
 use election::Candidate;
 use follower::Follower;
@@ -85,6 +86,7 @@ pub struct Node {
     elapsed: u64,
     timeout: u64,
     rng: Chance,
+    rules: Rules,
     watched: bool,
     out: Pending,
 }
@@ -131,6 +133,7 @@ impl Node {
             state: State::Follower(Follower::default()),
             elapsed: 0,
             timeout: 0,
+            rules: Rules::default(),
             watched: true,
             out: Pending::default(),
         };
@@ -381,6 +384,11 @@ impl Node {
     /// Chooses between detailed [`Effects::events`] (true, the default) and state changes only.
     pub fn watch(&mut self, watched: bool) {
         self.watched = watched;
+    }
+
+    /// Sets the safety rules that the node follows from now on.
+    pub fn set_rules(&mut self, rules: Rules) {
+        self.rules = rules;
     }
 
     /// Returns the ticks until the election timeout or, on a leader, until the next heartbeat.

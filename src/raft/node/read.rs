@@ -12,6 +12,7 @@ use std::collections::VecDeque;
 use super::{Node, State};
 use crate::raft::effects::ReadId;
 use crate::raft::event::Index;
+use crate::raft::rules::Rule;
 
 /// The leader's pending reads.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
@@ -47,8 +48,10 @@ impl Reads {
         self.begun += 1;
     }
 
-    fn push(&mut self, id: ReadId, commit: Index) {
-        self.waiting.push_back(Waiting { id, index: commit.max(self.noop), round: self.begun + 1 });
+    /// Adds a read. If `confirm` is false, the read does not wait for a round of heartbeats.
+    fn push(&mut self, id: ReadId, commit: Index, confirm: bool) {
+        let round = if confirm { self.begun + 1 } else { 0 };
+        self.waiting.push_back(Waiting { id, index: commit.max(self.noop), round });
     }
 
     /// Returns true if reads are waiting for a new round and no round is in progress.
@@ -71,9 +74,9 @@ impl Reads {
 
 impl Node {
     pub(super) fn queue_reads(&mut self, ids: Vec<ReadId>) {
-        let commit = self.commit_index;
+        let (commit, confirm) = (self.commit_index, self.rules.is_on(Rule::ConfirmLeader));
         let State::Leader(leader) = &mut self.state else { return };
-        ids.into_iter().for_each(|id| leader.reads.push(id, commit));
+        ids.into_iter().for_each(|id| leader.reads.push(id, commit, confirm));
         self.confirm_reads();
     }
 }

@@ -7,6 +7,7 @@
 //! The driver does its I/O through [`Io`]. The simulator runs this same loop with a simulated disk
 //! and network.
 
+use std::collections::BTreeMap;
 use std::future::Future;
 
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -19,10 +20,11 @@ pub use super::input::Input;
 use super::telemetry::Telemetry;
 use super::{Error, disk, status};
 use crate::raft::effects::{Effects, Persist};
-use crate::raft::event::{RaftEvent, Role};
+use crate::raft::event::{NodeName, RaftEvent, Role};
 use crate::raft::message::Outgoing;
 use crate::raft::node::ELECTION_TIMEOUT;
 use crate::raft::replica::Replica;
+use crate::raft::rules::Rules;
 use crate::world::EventId;
 use crate::world::reporter::Question;
 use crate::world::wire::{Ask, Envelope};
@@ -39,6 +41,18 @@ pub trait Io {
     fn save(&mut self, persist: Persist) -> impl Future<Output = Result<(), disk::Error>>;
     /// Sends a message without blocking; it may be lost. If `report` is true, observers see it.
     fn send(&mut self, envelope: Envelope, report: bool);
+    /// Reads the safety rules that the node must follow.
+    fn rules(&self) -> std::io::Result<Rules> {
+        Ok(Rules::default())
+    }
+}
+
+/// The last message from and to each peer since the clock was frozen. The keeper uses it to find
+/// out when a delivered message has had all its effects.
+#[derive(Default, serde::Serialize)]
+struct Traffic {
+    received: BTreeMap<NodeName, EventId>,
+    sent: BTreeMap<NodeName, EventId>,
 }
 
 pub struct Driver<I> {
@@ -49,12 +63,14 @@ pub struct Driver<I> {
     batches: Batches,
     /// Effects that have not been carried out yet.
     gathered: Effects,
+    traffic: Traffic,
 }
 
 impl<I: Io> Driver<I> {
     pub fn new(replica: Replica, io: I, telemetry: Telemetry, clock: Clock) -> Self {
         let (batches, gathered) = (Batches::default(), Effects::default());
-        let mut driver = Self { replica, io, telemetry, clock, batches, gathered };
+        let traffic = Traffic::default();
+        let mut driver = Self { replica, io, telemetry, clock, batches, gathered, traffic };
         driver.replica.watch(false);
         driver.set_client_timeout();
         driver
@@ -81,7 +97,9 @@ impl<I: Io> Driver<I> {
                 () = wait_until(wake) => {}
             }
             let began = Instant::now();
-            let detail = self.telemetry.follows(inputs.len());
+            // In a frozen world the user causes every input, and must see all of its effects.
+            let load = if self.clock.is_frozen() { 0 } else { inputs.len() };
+            let detail = self.telemetry.follows(load);
             self.set_detail(detail);
             let ticks = self.clock.due();
             self.turn(ticks, inputs.drain(..)).await?;
@@ -105,6 +123,9 @@ impl<I: Io> Driver<I> {
         for input in inputs {
             match input {
                 Input::Message(envelope, message) => {
+                    if self.clock.is_frozen() {
+                        self.traffic.received.insert(envelope.from.clone(), envelope.id.clone());
+                    }
                     let effects = self.replica.step(&envelope.from, message);
                     self.gather(Some(envelope.id), effects).await?;
                 }
@@ -166,6 +187,9 @@ impl<I: Io> Driver<I> {
     fn post(&mut self, messages: Vec<Outgoing>, cause: Option<&EventId>) {
         for Outgoing { to, message } in messages {
             let (envelope, report) = self.telemetry.envelope(&self.clock, to, &message, cause);
+            if self.clock.is_frozen() {
+                self.traffic.sent.insert(envelope.to.clone(), envelope.id.clone());
+            }
             self.io.send(envelope, report);
         }
     }
@@ -189,6 +213,9 @@ impl<I: Io> Driver<I> {
             }
             Ask::Speed(speed) => result = Err(format!("a clock cannot run at speed {speed}")),
             Ask::Freeze(frozen) => {
+                if !frozen {
+                    self.traffic = Traffic::default();
+                }
                 self.clock.freeze(*frozen);
                 self.report_timer();
             }
@@ -209,6 +236,13 @@ impl<I: Io> Driver<I> {
                 self.set_detail(*wanted);
             }
             Ask::Route { .. } => unreachable!("the peer connections handle routing"),
+            Ask::Words(words) if *words == ["traffic"] => {
+                result = Ok(serde_json::json!(self.traffic))
+            }
+            Ask::Words(words) if *words == ["reload-rules"] => match self.io.rules() {
+                Ok(rules) => self.replica.set_rules(rules),
+                Err(why) => result = Err(why.to_string()),
+            },
             Ask::Words(words) => result = status::answer(&self.replica, words),
         }
         question.answer(result);
@@ -221,12 +255,15 @@ impl<I: Io> Driver<I> {
     }
 
     /// Turns detail mode on or off. When it is turned on, the current state is reported first.
+    /// When it is turned off, observers are notified that their copy of the log may become stale.
     fn set_detail(&mut self, detail: bool) {
         if self.telemetry.set_detail(detail) {
             self.replica.watch(detail);
             if detail {
                 self.telemetry.report(status::standing(self.replica.node()));
                 self.report_timer();
+            } else {
+                self.telemetry.report(vec![self.replica.node().describe("unwatched")]);
             }
         }
     }

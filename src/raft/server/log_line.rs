@@ -49,6 +49,7 @@ pub fn line(event: &RaftEvent) -> Option<String> {
         RaftEvent::Answered { request, text } => format!("answers client {request}: {text}"),
         RaftEvent::Votes { .. }
         | RaftEvent::Timer { .. }
+        | RaftEvent::Read { .. }
         | RaftEvent::Applied { .. }
         | RaftEvent::Progress { .. } => {
             return None;

@@ -6,6 +6,7 @@
 //! * [`disk`]: stable storage in one file. A separate thread does the fsync while the sockets are
 //!   still being read, and inputs that arrive meanwhile share the next fsync (group commit).
 //! * `legacy`: reads the storage format of the first release.
+//! * `rules_file`: reads the list of safety rules that are switched off.
 //! * `peers`: connections between nodes. Messages to a peer that is down or hung are dropped, so a
 //!   peer never blocks this node.
 //! * [`clients`]: the client port. `resp` is its wire format, and `connection` handles the commands
@@ -27,6 +28,7 @@ mod legacy;
 mod log_line;
 pub(crate) mod peers;
 pub(crate) mod resp;
+mod rules_file;
 pub mod status;
 pub mod telemetry;
 
@@ -42,6 +44,7 @@ use super::event::NodeName;
 use super::log::Log;
 use super::node::{Config, Node};
 use super::replica::{BadSnapshot, Replica};
+use super::rules::Rules;
 use crate::i18n::Message;
 use crate::world::Reporter;
 use crate::world::reporter::{Introduction, Question};
@@ -89,7 +92,8 @@ async fn serve(options: Options) -> Result<(), Error> {
     let peer_port = listen(SocketAddr::new(options.bind, options.peer_port)).await?;
     let client_port = listen(SocketAddr::new(options.bind, options.client_port)).await?;
     let session = first_session(&options, saved.life);
-    let replica = Replica::new(node(&options, saved))?;
+    let mut replica = Replica::new(node(&options, saved))?;
+    replica.set_rules(rules_file::read(&options.data)?);
 
     let (inbox_in, inbox) = mpsc::channel(driver::INBOX);
     let (routes_in, routes) = mpsc::channel(driver::INBOX);
@@ -101,7 +105,8 @@ async fn serve(options: Options) -> Result<(), Error> {
     tokio::spawn(clients::accept(client_port, session, inbox_in));
     let clock = clock::Clock::new(options.speed, options.frozen);
     let telemetry = telemetry::Telemetry::new(&options.name, reporter);
-    let io = driver::Driver::new(replica, Io { disk, peers }, telemetry, clock).run(inbox).await?;
+    let io = Io { disk, peers, data: options.data };
+    let io = driver::Driver::new(replica, io, telemetry, clock).run(inbox).await?;
     io.disk.close();
     Ok(())
 }
@@ -110,6 +115,7 @@ async fn serve(options: Options) -> Result<(), Error> {
 struct Io {
     disk: disk::Disk,
     peers: peers::Peers,
+    data: PathBuf,
 }
 
 impl driver::Io for Io {
@@ -119,6 +125,10 @@ impl driver::Io for Io {
 
     fn send(&mut self, envelope: Envelope, report: bool) {
         self.peers.send(envelope, report);
+    }
+
+    fn rules(&self) -> std::io::Result<Rules> {
+        rules_file::read(&self.data)
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod hash;
 mod on;
+mod safety;
 mod status;
 mod union;
 pub mod waiting;
@@ -19,6 +20,7 @@ use serde_json::Value;
 use crate::sandbox::{machines, shims};
 use crate::tools::output::{say, texts, told};
 use crate::world::command::{Command, VERBS};
+use crate::world::safety::Rule;
 use crate::world::{client::Client, wire};
 pub use on::run_as;
 
@@ -46,6 +48,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
         }
         ["help", verb] => command(&[verb], json),
         ["on", server, _, ..] => on::on(server, &args[2..]),
+        ["rule"] => rules(json),
         ["union"] => union::list(None, json),
         ["union", "check", branch] => union::check(branch),
         ["union", mountpoint] => union::list(Some(mountpoint), json),
@@ -71,6 +74,10 @@ fn completions(word: &str, before: &str) -> String {
     let status = || connect().ok()?.run("lab", Command::Status).ok();
     let names: Vec<String> = if ["lab", "help"].contains(&before) {
         VERBS.iter().map(|(verb, ..)| (*verb).to_owned()).collect()
+    } else if before == "rule" {
+        Rule::ALL.iter().map(|rule| rule.name()).chain(["all"]).map(String::from).collect()
+    } else if Rule::ALL.iter().any(|rule| rule.name() == before) {
+        vec!["on".into(), "off".into()]
     } else {
         let status = status().unwrap_or_default();
         status["processes"]
@@ -131,12 +138,20 @@ fn command(words: &[&str], json: bool) -> Outcome {
         .map_err(|why| (1, why))
 }
 
+/// Runs `lab rule` without arguments, which lists the safety rules.
+fn rules(json: bool) -> Outcome {
+    let status = connect()?.run("lab", Command::Status).map_err(|why| (1, why))?;
+    Ok(if json { format!("{:#}\n", status["safety"]) } else { safety::rules(&status) })
+}
+
 /// Formats a command's result as human-readable text.
 fn plain(command: &Command, value: &Value) -> String {
     let about = |id: &str| told(id, &[("message", &status::message(value))]) + "\n";
     match (command, value) {
         (_, Value::Null) => String::new(),
         (Command::Status, status) => status::plain(status),
+        (Command::Exchange(..), result) => safety::exchanged(result),
+        (Command::Send(node, _), result) => safety::sent(node, result),
         (Command::Log(_), log) => status::log(log),
         (Command::Deliver(_) | Command::Step(..), Value::Object(_)) => about("message-delivered"),
         (Command::Drop(_), Value::Object(_)) => about("message-dropped"),

@@ -6,9 +6,11 @@ use std::io::IsTerminal;
 use serde_json::Value;
 
 use crate::diagram::describe::{ended, rule};
+use crate::diagram::safety;
 use crate::diagram::width::clip;
-use crate::tools::output::told;
+use crate::tools::output::{texts, told};
 use crate::tools::table::table;
+use crate::world::safety::Summary;
 
 /// The maximum number of held messages that are listed.
 const MESSAGES: usize = 5;
@@ -53,7 +55,18 @@ fn details(status: &Value, format: fn(&[&str], Vec<Vec<String>>) -> String) -> S
     }
     // The nodes come last, because a short terminal shows only the end.
     let header = ["NODE", "ROLE", "TERM", "COMMIT", "LAST", "VOTED", "APPLIED", "PID"];
-    text + &links(status) + &format(&header, list(status, "nodes").map(node).collect())
+    text += &links(status);
+    text += &format(&header, list(status, "nodes").map(node).collect());
+    text + &warnings(status)
+}
+
+/// Returns a line for each rule that is off and for each violated property.
+pub(super) fn warnings(status: &Value) -> String {
+    let summary: Summary = serde_json::from_value(status["safety"].clone()).unwrap_or_default();
+    let rules = safety::rules_off(texts(), &summary).into_iter();
+    let rules = rules.map(|rule| told("banner-rules", &[("rules", &rule)]));
+    let violations = summary.violations.iter().map(|found| safety::violation(texts(), found));
+    rules.chain(violations).map(|line| line + "\n").collect()
 }
 
 /// Formats the result of `lab log`.

@@ -63,6 +63,7 @@ pub fn key(ui: &mut Ui, world: &World, key: KeyEvent) -> Vec<Effect> {
         }
         Verb::Node => choose(ui, world, key),
         Verb::Time => time::go(ui, world, key.code),
+        Verb::Violation => time::violation(ui),
         Verb::Decisive => time::decisive(ui),
         Verb::Freeze if ui.moment.is_some() => time::toggle_playback(ui, world, plays.is_some()),
         _ if ui.moment.is_some() && VIEW_ONLY.contains(&verb) => return act_in_past(ui, verb),

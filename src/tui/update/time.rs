@@ -2,6 +2,7 @@
 
 use crossterm::event::KeyCode;
 
+use crate::diagram::{events, safety};
 use crate::raft::RaftEvent;
 use crate::tui::history::{Play, Then, is_message};
 use crate::tui::panes::events::is_story;
@@ -77,6 +78,29 @@ pub fn decisive(ui: &mut Ui) {
     ui.plays = Some(Play { since: ui.now, from, until: turn.at, pace: SLOWER, then: Then::Stands });
     ui.moment = ui.past.when(from).or_else(|| ui.past.first());
     ui.lent = true;
+}
+
+/// Rewinds to the latest violation of a safety property. If a violation is already displayed, goes
+/// to the violation before it.
+pub fn violation(ui: &mut Ui) {
+    let violations: Vec<&Event> =
+        ui.past.events().filter(|event| events::violation(event).is_some()).collect();
+    let shown = ui.moment.as_ref().map(|moment| moment.seq);
+    let earlier = violations.iter().position(|event| Some(event.seq) == shown);
+    let event = violations[..earlier.filter(|at| *at > 0).unwrap_or(violations.len())].last();
+    let found = event.and_then(|event| Some((event.seq, events::violation(event)?)));
+    let Some((seq, text)) = found.map(|(seq, found)| (seq, safety::violation(&ui.texts, found)))
+    else {
+        ui.lent = ui.moment.is_some();
+        let text = ui.tr("violation-none");
+        return ui.tell(Paint::Bright, text);
+    };
+    (ui.moment, ui.decision, ui.lent) = (ui.past.at(seq), Some(seq), true);
+    // The caption of a narrow screen cannot hold the whole sentence.
+    ui.notice = None;
+    if ui.is_narrow() {
+        ui.tell(Paint::Bad, text);
+    }
 }
 
 /// Slows the diagram down at a key moment and lets it catch up afterwards. The world and the shell
