@@ -10,5 +10,7 @@ mod golden;
 mod linearizable;
 #[path = "raft/model.rs"]
 mod model;
+#[path = "raft/monitor.rs"]
+mod monitor;
 #[path = "raft/simulator.rs"]
 mod simulator;

@@ -8,6 +8,9 @@
 //!
 //! `STORMS=5000 cargo test --test raft simulator` runs 5,000 seeds for each fault profile.
 
+#[path = "monitored.rs"]
+mod monitored;
+
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -20,6 +23,7 @@ use terrarium::raft::message::{ClientId, ClientRequest, Entry, Message, RequestI
 use terrarium::raft::node::{Config, Node};
 use terrarium::raft::random::Chance;
 use terrarium::raft::replica::Replica;
+use terrarium::raft::rules::Rules;
 use terrarium::raft::server::clients::Outcome;
 use terrarium::raft::server::clock::Clock;
 use terrarium::raft::server::disk::Error;
@@ -107,6 +111,9 @@ struct Cluster {
     seen_commit: Vec<Index>,
     /// The latest heartbeat round of each term that reached a node.
     heard: BTreeMap<(usize, Term), u64>,
+    /// The rules that every node follows. If one is off, the simulator's own checks are skipped.
+    rules: Rules,
+    observer: Option<monitored::Observer>,
 }
 
 const KEYS: usize = 2;
@@ -133,6 +140,8 @@ impl Cluster {
             committed: BTreeMap::new(),
             seen_commit: vec![0; size],
             heard: BTreeMap::new(),
+            rules: Rules::default(),
+            observer: None,
             names,
         };
         (0..size).for_each(|i| cluster.start(i));
@@ -153,7 +162,12 @@ impl Cluster {
         let mut replica = Replica::new(node).expect("own snapshots can be read");
         replica.set_snapshots(self.snapshot_every, 4);
         self.seen_commit[i] = replica.node().commit_index();
-        let telemetry = Telemetry::new(&name, Reporter::silent(&name));
+        replica.set_rules(self.rules.clone());
+        let reporter = match &mut self.observer {
+            Some(observer) => observer.connect(replica.node()),
+            None => Reporter::silent(&name),
+        };
+        let telemetry = Telemetry::new(&name, reporter);
         self.nodes[i] =
             Some(Driver::new(replica, self.machines[i].clone(), telemetry, Clock::new(1.0, true)));
     }
@@ -166,7 +180,9 @@ impl Cluster {
         let mut inputs = self.arriving();
         (0..self.clients.len()).for_each(|client| self.call(client, &mut inputs));
         for (i, mut inputs) in inputs.into_iter().enumerate() {
-            if self.percent(5) {
+            if self.observer.as_ref().is_some_and(|observer| observer.sees_everything) {
+                self.run(i, 0, vec![monitored::detail_mode()]);
+            } else if self.percent(5) {
                 let ask = Ask::Detail(self.percent(50));
                 inputs.push(Input::Question(Question::new(ask, 0, sync_channel(1).0)));
             }
@@ -220,13 +236,16 @@ impl Cluster {
         self.machines[i].dies.set(dies);
         let turn = driver.turn(ticks, inputs.into_iter());
         let survived = turn.now_or_never().expect("nothing waits here").is_ok();
-        if survived {
+        let is_checked = !self.rules.weakened;
+        if survived && is_checked {
             let (node, disk) = (driver.replica().node(), self.machines[i].disk.borrow());
             assert!(node.term() >= newest, "§5.1: a higher term in a message is taken over");
             assert_eq!(disk.hard_state, node.hard_state(), "what a node goes by is on its disk");
             assert!(disk.log.values().eq(node.log().iter()), "so is its log");
         }
-        self.check(i);
+        if is_checked {
+            self.check(i);
+        }
         self.post(i);
         self.hear(i);
         if !survived || dies.is_some() {

@@ -8,6 +8,7 @@ mod moments;
 mod past;
 mod playground;
 mod readability;
+mod safety;
 mod settings;
 mod storage;
 mod storm;

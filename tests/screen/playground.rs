@@ -12,7 +12,7 @@ use super::support::Stage;
 use super::{moments, storage};
 
 /// Opens the playground from the list.
-fn playground(language: &str, width: u16, height: u16) -> Stage {
+pub(super) fn playground(language: &str, width: u16, height: u16) -> Stage {
     let mut stage = Stage::list(language, width, height);
     stage.press("jjjjj<enter>");
     assert_eq!(stage.effects, [Effect::Open("free-playground".into())]);
@@ -26,7 +26,7 @@ fn playground(language: &str, width: u16, height: u16) -> Stage {
     stage
 }
 
-fn happen(stage: &mut Stage, who: &str, what: What) {
+pub(super) fn happen(stage: &mut Stage, who: &str, what: What) {
     let (seq, at) = (stage.world.seq + 1, stage.world.at + 1000);
     let event = Event { seq, id: format!("{who}#{seq}"), who: who.into(), at, cause: None, what };
     stage.world.apply(&event);
