@@ -42,6 +42,16 @@ pub struct RequestId {
     pub serial: u64,
 }
 
+impl RequestId {
+    /// Returns a form that is unique within the cluster, for events: `c2.1.7:42`. Unlike the
+    /// displayed form, it includes the node's number and how often the node has started.
+    pub(crate) fn unique(self) -> String {
+        let ClientId(client) = self.client;
+        let (starts, connection) = (client >> 32 & 0xFF_FFFF, client & 0xFFFF_FFFF);
+        format!("c{}.{starts}.{connection}:{}", u16::from(self.client.node()) + 1, self.serial)
+    }
+}
+
 impl std::fmt::Display for RequestId {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}:{}", self.client, self.serial)

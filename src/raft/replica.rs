@@ -291,7 +291,7 @@ impl Replica {
             let Some((origin, id, command)) = self.reads.remove(&read) else { continue };
             let reply = self.machine.read(&command);
             if self.watched {
-                let (request, index) = (id.to_string(), self.machine.applied());
+                let (request, index) = (id.unique(), self.machine.applied());
                 effects.events.push(RaftEvent::Read { request, index });
             }
             if origin == *self.node.name() {
@@ -354,7 +354,7 @@ impl Replica {
         }
         if self.watched {
             let text = outcome.as_ref().map_or_else(ToString::to_string, ToString::to_string);
-            effects.events.push(RaftEvent::Answered { request: id.to_string(), text });
+            effects.events.push(RaftEvent::Answered { request: id.unique(), text });
         }
         effects.answer.push((id, outcome));
     }
@@ -390,7 +390,7 @@ impl Replica {
         if self.watched {
             let forwarded_to =
                 self.node.leader().filter(|leader| *leader != self.node.name()).cloned();
-            let (request, text) = (request.id.to_string(), request.command.to_string());
+            let (request, text) = (request.id.unique(), request.command.to_string());
             effects.events.push(RaftEvent::Asked { request, text, forwarded_to });
         }
     }

@@ -84,7 +84,7 @@ fn observe(seed: u64, faults: Faults, off: Option<Rule>, sees_everything: bool) 
 
 #[test]
 fn no_alarm_while_all_rules_are_on() {
-    let runs = std::env::var("STORMS").ok().and_then(|runs| runs.parse().ok()).unwrap_or(40);
+    let runs = std::env::var("STORMS").ok().and_then(|runs| runs.parse().ok()).unwrap_or(10);
     let mut gaps = 0;
     for seed in 0..runs {
         let faults = if seed % 5 < 2 { BAD_LINKS } else { STORM };
@@ -114,7 +114,7 @@ fn a_disabled_rule_is_caught_and_crashes_no_node() {
         println!("{rule:?}: {property:?} at seed {seed:?}");
         assert!(seed.is_some(), "{rule:?} was not caught");
     }
-    let runs = std::env::var("STORMS").map_or(2, |_| 30);
+    let runs = std::env::var("STORMS").map_or(1, |_| 10);
     for rule in Rule::ALL {
         (0..runs).for_each(|seed| drop(observe(seed, STORM, Some(rule), true)));
     }

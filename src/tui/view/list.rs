@@ -16,6 +16,8 @@ use crate::tui::wrap::wrap;
 
 /// The logo above the list.
 const LOGO: &str = include_str!("../../../assets/logo.txt");
+/// The rows that the logo and a short description need.
+const LOGO_AND_DESCRIPTION: u16 = 13;
 
 /// Draws the list.
 pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
@@ -23,8 +25,35 @@ pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
     ground(scene, body, buffer, Paint::Pane);
     let width = body.width.saturating_sub(4).min(88);
     let page = Rect { x: body.x + (body.width - width) / 2, width, ..body };
-    let spare = body.height.saturating_sub(u16::try_from(scene.ui.cards.len()).unwrap_or(0) + 14);
-    let mut y = page.y + 1 + spare / 4;
+    let rows = u16::try_from(rows(scene).len()).unwrap_or(u16::MAX);
+    // The logo gives way to the list, so that every lab is visible on a small screen.
+    let mut y = match body.height.checked_sub(rows.saturating_add(LOGO_AND_DESCRIPTION)) {
+        Some(spare) => logo(scene, page, page.y + 1 + spare / 4, buffer),
+        None => {
+            put(buffer, page, page.x + 1, page.y, &scene.tr("app-tagline"), scene.of(Paint::Dim));
+            page.y + 1
+        }
+    };
+    if scene.ui.cards.is_empty() || !scene.ui.no_cards.is_empty() {
+        y = nothing(scene, Rect { y, height: page.bottom().saturating_sub(y), ..page }, buffer) + 1;
+    }
+    cards(scene, Rect { y, height: page.bottom().saturating_sub(y), ..page }, buffer);
+}
+
+/// Returns the rows of the list: the index of an entry, or `None` for the heading above the labs
+/// that go beyond the homework.
+fn rows(scene: &Scene<'_>) -> Vec<Option<usize>> {
+    let ui = scene.ui;
+    let entries = ui.cards.len() + usize::from(ui.lists_playground());
+    let mut rows: Vec<_> = (0..entries).map(Some).collect();
+    if let Some(first) = ui.cards.iter().position(|card| card.lab.is_optional) {
+        rows.insert(first, None);
+    }
+    rows
+}
+
+/// Draws the logo from row `y` down, with the title beside it. Returns the next free row.
+fn logo(scene: &Scene<'_>, page: Rect, mut y: u16, buffer: &mut Buffer) -> u16 {
     for line in LOGO.lines() {
         put(buffer, page, page.x, y, line, scene.of(Paint::Lit(4)));
         y += 1;
@@ -35,11 +64,7 @@ pub fn view(scene: &Scene<'_>, layout: &Layout, buffer: &mut Buffer) {
     let middle = y.saturating_sub(u16::try_from(LOGO.lines().count()).unwrap_or(0).div_ceil(2) + 1);
     put(buffer, page, beside, middle, &scene.tr("app-title"), scene.of(Paint::Bright));
     put(buffer, page, beside, middle + 1, &scene.tr("app-tagline"), scene.of(Paint::Dim));
-    y += 1;
-    if scene.ui.cards.is_empty() || !scene.ui.no_cards.is_empty() {
-        y = nothing(scene, Rect { y, height: page.bottom().saturating_sub(y), ..page }, buffer) + 1;
-    }
-    cards(scene, Rect { y, height: page.bottom().saturating_sub(y), ..page }, buffer);
+    y + 1
 }
 
 /// Draws the loading message, or the errors from loading the labs. Returns the row below.
@@ -68,7 +93,8 @@ fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         None if ui.lists_playground() => &playground,
         None => "",
     };
-    let entries = ui.cards.len() + usize::from(ui.lists_playground());
+    let rows = rows(scene);
+    let entries = rows.len();
     let mut about = markdown(about, &ui.theme, width);
     // The list has priority. Show as many whole paragraphs of the description as fit.
     let left = usize::from(area.height).saturating_sub(entries + 2).max(4);
@@ -76,10 +102,15 @@ fn cards(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
         about.truncate(about[..=left].iter().rposition(|line| line.width() == 0).unwrap_or(left));
     }
     let space = usize::from(area.height).saturating_sub(about.len() + 2).max(1);
-    let first = ui.card.saturating_sub(space / 2).min(entries.saturating_sub(space));
+    let selected = rows.iter().position(|row| *row == Some(ui.card)).unwrap_or(0);
+    let first = selected.saturating_sub(space / 2).min(entries.saturating_sub(space));
     let mut y = area.y;
-    for i in (first..entries).take(space) {
-        put_line(buffer, area, y, &row(scene, ui.cards.get(i), i == ui.card, area.width.into()));
+    for entry in rows.into_iter().skip(first).take(space) {
+        let line = match entry {
+            Some(i) => row(scene, ui.cards.get(i), i == ui.card, area.width.into()),
+            None => scene.span(Paint::Dim, format!(" {}", scene.tr("lab-list-optional"))).into(),
+        };
+        put_line(buffer, area, y, &line);
         y += 1;
     }
     let below = Rect { x: area.x + 1, width: area.width.saturating_sub(1), ..area };
