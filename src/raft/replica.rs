@@ -24,6 +24,7 @@ use super::kv::{Command, Machine, Reply};
 use super::log::Snapshot;
 use super::message::{ClientRequest, Entry, Message, Outgoing, Payload, Request, RequestId};
 use super::node::{ELECTION_TIMEOUT, Node, NotLeader};
+use super::rules::Rules;
 
 /// Ticks after which an unanswered request is sent again: the longest election timeout.
 const RETRY: u64 = *ELECTION_TIMEOUT.end();
@@ -115,6 +116,11 @@ impl Replica {
     pub fn watch(&mut self, watched: bool) {
         self.watched = watched;
         self.node.watch(watched);
+    }
+
+    /// Sets the safety rules that the node follows from now on.
+    pub fn set_rules(&mut self, rules: Rules) {
+        self.node.set_rules(rules);
     }
 
     /// Returns the number of pending client requests.
@@ -284,6 +290,10 @@ impl Replica {
         for read in std::mem::take(&mut effects.readable) {
             let Some((origin, id, command)) = self.reads.remove(&read) else { continue };
             let reply = self.machine.read(&command);
+            if self.watched {
+                let (request, index) = (id.unique(), self.machine.applied());
+                effects.events.push(RaftEvent::Read { request, index });
+            }
             if origin == *self.node.name() {
                 self.answer(id, Ok(reply), effects);
             } else {
@@ -344,7 +354,7 @@ impl Replica {
         }
         if self.watched {
             let text = outcome.as_ref().map_or_else(ToString::to_string, ToString::to_string);
-            effects.events.push(RaftEvent::Answered { request: id.to_string(), text });
+            effects.events.push(RaftEvent::Answered { request: id.unique(), text });
         }
         effects.answer.push((id, outcome));
     }
@@ -380,7 +390,7 @@ impl Replica {
         if self.watched {
             let forwarded_to =
                 self.node.leader().filter(|leader| *leader != self.node.name()).cloned();
-            let (request, text) = (request.id.to_string(), request.command.to_string());
+            let (request, text) = (request.id.unique(), request.command.to_string());
             effects.events.push(RaftEvent::Asked { request, text, forwarded_to });
         }
     }
