@@ -24,7 +24,8 @@ use crate::world::event::RealMachines;
 use crate::world::{Command, What, state_folder};
 
 /// The minimum pause between two regular observations. The pause is longer after a slow one.
-const PAUSE: Duration = Duration::from_millis(500);
+const PAUSE: Duration = Duration::from_millis(700);
+const LONGEST_PAUSE: Duration = Duration::from_secs(3);
 
 /// The commands that are added to server1, by name.
 const COMMANDS: [(&str, &str); 3] = [
@@ -62,6 +63,8 @@ struct Driver {
     events: Events,
     /// The last reported state of the machines. It is locked during an observation.
     reported: Mutex<RealMachines>,
+    /// When the last observation started.
+    observed: Mutex<Option<Instant>>,
 }
 
 impl RealWorld {
@@ -82,7 +85,13 @@ impl RealWorld {
         events.report("keeper", What::Opened { name: format!("real-{}", lab.id), seed });
         events.report("keeper", What::Real(state.clone()));
         let (machines, reported) = (Arc::new(machines), Mutex::new(state));
-        let driver = Arc::new(Driver { machines, adapter, events: events.clone(), reported });
+        let driver = Arc::new(Driver {
+            machines,
+            adapter,
+            events: events.clone(),
+            reported,
+            observed: Mutex::default(),
+        });
         driver.observe();
         let (folder, socket) = new_folder().map_err(failed)?;
         let keeper =
@@ -138,10 +147,14 @@ fn new_folder() -> io::Result<(PathBuf, UnixListener)> {
 
 /// Observes the machines until the world is closed.
 fn keep_observing(driver: &Weak<Driver>) {
+    let mut pause = PAUSE;
     while let Some(driver) = driver.upgrade() {
-        let started = Instant::now();
-        driver.observe();
-        let took = started.elapsed();
+        // Commands also observe the machines, so there may be no need to do it now.
+        if driver.observed.lock().is_none_or(|started| started.elapsed() >= pause) {
+            let started = Instant::now();
+            driver.observe();
+            pause = (started.elapsed() * 4).clamp(PAUSE, LONGEST_PAUSE);
+        }
         let unreachable = driver.reported.lock().unreachable.clone();
         // A host that has rebooted answers again, but its machine must be restarted.
         for server in unreachable {
@@ -150,13 +163,19 @@ fn keep_observing(driver: &Weak<Driver>) {
             }
         }
         drop(driver);
-        std::thread::sleep((took * 3).clamp(PAUSE, PAUSE * 4));
+        std::thread::sleep(pause);
     }
 }
 
 impl Driver {
     fn observe(&self) {
+        let asked = Instant::now();
         let mut reported = self.reported.lock();
+        // An observation that started while this call was waiting is recent enough.
+        if self.observed.lock().is_some_and(|started| started >= asked) {
+            return;
+        }
+        *self.observed.lock() = Some(Instant::now());
         let unreachable = self.adapter.observe(&self.machines, &self.events);
         if reported.unreachable != unreachable {
             reported.unreachable = unreachable;
@@ -176,7 +195,10 @@ impl Backend for Driver {
             return Ok(Value::Null);
         }
         let result = self.adapter.execute(&self.machines, command, &self.events);
-        self.observe();
+        // A reset has already waited for its effects.
+        if !matches!(command, Command::Ask(..)) {
+            self.observe();
+        }
         result.unwrap_or_else(|| Err(Message::new("real-unsupported").with("command", command)))
     }
 }

@@ -14,21 +14,24 @@ use crate::world::Name;
 /// The servers that form the pool. A fourth server leaves the pool at every reset.
 const POOL: usize = 3;
 
-/// Removes the volumes with GlusterFS's own commands, which keeps the peers connected.
+/// Deletes the volumes, and detaches the servers that the variable `leaving` lists.
 const DELETE_VOLUMES: &str = r#"
 for volume in $(ls /var/lib/glusterd/vols); do
     gluster --mode=script volume stop "$volume" force
     gluster --mode=script volume delete "$volume" || exit
 done
-if grep -qs =server4 /var/lib/glusterd/peers/*; then
-    gluster --mode=script peer detach server4
-fi"#;
+for server in $leaving; do
+    grep -qs "=$server$" /var/lib/glusterd/peers/* || continue
+    gluster --mode=script peer detach $server || exit
+done"#;
 
-/// Kills GlusterFS and starts glusterd with no volumes and no peers.
+const KILL_GLUSTERFS: &str =
+    "while pkill -KILL -x 'glusterd|glusterfsd|glusterfs'; do sleep 0.05; done";
+
+/// Starts glusterd with no volumes and no peers.
 const ERASE_GLUSTERD: &str = "
-while pkill -KILL -x 'glusterd|glusterfsd|glusterfs'; do sleep 0.05; done
 rm -rf /var/lib/glusterd/{vols,peers}/* /run/gluster/{vols,shd}
-systemctl start glusterd";
+systemctl start glusterd || exit";
 
 /// Deletes the directories that GlusterFS has marked as bricks.
 const DELETE_BRICKS: &str = r#"
@@ -39,25 +42,27 @@ find /data /srv -xdev -type d -name .glusterfs -prune -o -type d -exec \
 impl Executor<'_> {
     pub(super) fn reset(&self, reset: &Reset) -> Result<(), Message> {
         let (home, servers) = ([Name::from(HOME)], self.machines.servers());
-        self.run(&home, &detach_script(reset))?;
+        let (world, detach) = (self.world(), detach_script(reset));
+        let is_up = |server: &Name| world.is_up(&format!("{server}/glusterd"));
+        let mut clear = Vec::new();
         if reset.volumes || reset.pool {
-            let world = self.world();
-            let is_up = |server: &Name| world.is_up(&format!("{server}/glusterd"));
-            // Deleting a volume needs every peer. Erasing glusterd's state always works, but the
-            // servers then take several seconds to form a pool again.
-            let can_delete = !reset.pool && servers.iter().all(is_up) && world.is_acquainted();
-            if !(can_delete && self.run(&home, DELETE_VOLUMES).is_ok()) {
-                self.run(&servers, "pkill -KILL -x glusterd; true")?;
-                self.run(&servers, ERASE_GLUSTERD)?;
+            // GlusterFS's own commands are faster, but they need every peer.
+            let is_complete = servers.iter().all(is_up) && world.is_acquainted();
+            let leaving = &servers[if reset.pool { 1 } else { POOL }..];
+            let delete = format!("{detach}\nleaving='{}'{DELETE_VOLUMES}", leaving.join(" "));
+            if !(is_complete && self.run(&home, &delete).is_ok()) {
+                self.run(&home, &detach)?;
+                self.run(&servers, KILL_GLUSTERFS)?;
+                clear.push(ERASE_GLUSTERD.into());
             }
-            self.run(&servers, DELETE_BRICKS)?;
+            clear.push(DELETE_BRICKS.into());
+        } else {
+            self.run(&home, &detach)?;
         }
-        if !reset.empty.is_empty() {
-            let paths = quoted(&reset.empty);
-            let script = format!("rm -rf --one-file-system -- {paths} && mkdir -p -- {paths}");
-            self.run(&servers, &script)?;
-        }
-        self.run(&home, &format!("rm -rf --one-file-system -- {}", quoted(&reset.remove)))?;
+        let [empty, remove] = [&reset.empty, &reset.remove].map(|paths| quoted(paths));
+        clear.push(format!("rm -rf --one-file-system -- {empty} {remove}"));
+        clear.extend((!empty.is_empty()).then(|| format!("mkdir -p -- {empty}")));
+        self.run(&servers, &clear.join("\n"))?;
         self.wait(|tracker| {
             let volume = &tracker.world.volume;
             let peers = volume.pool.get("server1/glusterd").map_or(0, Vec::len);
