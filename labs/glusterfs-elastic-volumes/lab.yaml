@@ -30,14 +30,17 @@ steps:
         shell: |
           gluster volume start gv0 && mount -t glusterfs server1:/gv0 /mnt/gv0 &&
           for i in $(seq 24); do echo $i > /mnt/gv0/{fruit}$i || exit 1; done
-      # Appends the next number twice a second, and logs every failure.
+      # Appends the next number twice a second, and logs every failure. It avoids the shell's own
+      # `echo`, which reports every failed write as "I/O error".
       - &writer
         shell: |
           mkdir -p /srv/writer && cd /srv/writer && echo $$ > running && : > errors
           echo 1 > /mnt/gv0/counter || exit 1
           (
             i=2
-            while sleep 0.5; grep -qsx $$ running; do echo $i >> /mnt/gv0/counter && i=$((i + 1)); done
+            while sleep 0.5; grep -qsx $$ running; do
+              env LC_ALL=C echo $i >> /mnt/gv0/counter && i=$((i + 1))
+            done
           ) < /dev/null > /dev/null 2>> errors &
     do:
       - look: tail -n 3 /mnt/gv0/counter

@@ -371,9 +371,12 @@ steps:
     setup:
       - *wipe
       - *pool
+      # With features.ctime on, GlusterFS 10 copies one brick's modification time to the other when it
+      # examines the file, and `latest-mtime` then fails with "No difference in mtime".
       - &two
         shell: |
           gluster --mode=script volume create gv1 replica 2 server1:/data/brick1/gv1 server2:/data/brick1/gv1 &&
+          gluster volume set gv1 features.ctime off &&
           gluster volume start gv1 && mount -t glusterfs server1:/gv1 /mnt/gv1 && echo 0 > /mnt/gv1/{note}
     # Either server may fail first. The next command follows from which bricks are up and which have
     # pending counters.
