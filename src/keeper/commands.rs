@@ -182,6 +182,7 @@ impl Keeper {
         for name in names.iter().filter(|name| self.signal(name, None).is_ok()) {
             self.kill(name).await?;
         }
+        self.retire_cluster();
         self.set_clock(self.see(|world| world.speed), false).await?;
         self.rule(&Links::All, |rule| *rule = Default::default()).await?;
         for name in &names {

@@ -20,7 +20,7 @@ use futures::{SinkExt, StreamExt};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 use tokio_util::codec::{FramedRead, FramedWrite, LengthDelimitedCodec};
 
@@ -47,6 +47,8 @@ pub struct Switch {
     listener: RefCell<Option<TcpListener>>,
     held: RefCell<VecDeque<Held>>,
     frozen: Cell<bool>,
+    /// Notifies the connections of the current Raft cluster when that cluster is replaced.
+    cluster: RefCell<watch::Sender<bool>>,
     /// For each link, the last message that arrived during a freeze, and the run of its sender.
     last_admitted: RefCell<BTreeMap<(Name, Name), (EventId, Run)>>,
     rng: RefCell<StdRng>,
@@ -56,6 +58,28 @@ pub struct Switch {
 /// are unique only within a run.
 type Run = u32;
 
+/// The process that opened a connection.
+#[derive(Clone)]
+struct Origin {
+    run: Run,
+    /// Becomes true when the sender's Raft cluster is replaced. Never does for other senders.
+    retired: watch::Receiver<bool>,
+}
+
+impl Origin {
+    fn is_retired(&self) -> bool {
+        *self.retired.borrow()
+    }
+
+    /// Sleeps until `due`, or until the sender's cluster is replaced.
+    async fn sleep_until(&mut self, due: Instant) {
+        tokio::select! {
+            () = tokio::time::sleep_until(due) => {}
+            Ok(()) = self.retired.changed() => {}
+        }
+    }
+}
+
 /// A message that waits until it is delivered manually or the world thaws.
 #[derive(Clone)]
 struct Held {
@@ -63,7 +87,6 @@ struct Held {
     lane: mpsc::Sender<Packet>,
     /// True if only the freeze holds the message, so that a thaw releases it.
     by_freeze: bool,
-    run: Run,
 }
 
 /// What to do with a held message.
@@ -79,6 +102,7 @@ pub(super) enum HeldAction {
 #[derive(Clone)]
 struct Packet {
     message: Message,
+    origin: Origin,
     frame: Bytes,
     due: Instant,
     /// True if the message was delivered manually. Such a message gets through even if the world is
@@ -95,7 +119,14 @@ impl Switch {
         let (listener, rng) =
             (RefCell::new(Some(listener)), RefCell::new(StdRng::seed_from_u64(seed)));
         let (held, last_admitted) = Default::default();
-        Ok(Self { listener, held, frozen: Cell::new(false), last_admitted, rng })
+        Ok(Self {
+            listener,
+            held,
+            frozen: Cell::new(false),
+            cluster: RefCell::default(),
+            last_admitted,
+            rng,
+        })
     }
 
     fn happens(&self, percent: u8) -> bool {
@@ -136,17 +167,38 @@ impl Keeper {
         from: &mut FramedRead<OwnedReadHalf, LengthDelimitedCodec>,
         lane: &mpsc::Sender<Packet>,
     ) {
+        let mut origin = None;
         while let Some(Ok(frame)) = from.next().await {
             let Ok(envelope) = decode::<Envelope>(&frame) else { return };
             let Envelope { id, from, to, kind, note, cause, .. } = envelope;
-            self.admit(Message { id, from, to, kind, note }, cause, frame.freeze(), lane);
+            let origin = origin.get_or_insert_with(|| self.origin(&from)).clone();
+            if origin.is_retired() {
+                return;
+            }
+            self.admit(Message { id, from, to, kind, note }, origin, cause, frame.freeze(), lane);
         }
+    }
+
+    fn origin(&self, name: &str) -> Origin {
+        let is_node = self.see(|world| world.raft.nodes.contains_key(name));
+        let cluster = is_node.then(|| self.switch.cluster.borrow().subscribe());
+        Origin {
+            run: self.run_of(name),
+            retired: cluster.unwrap_or_else(|| watch::channel(false).1),
+        }
+    }
+
+    /// Drops every message of the current Raft cluster. The next cluster uses the same names and
+    /// terms, so it would take these messages for its own.
+    pub(super) fn retire_cluster(&self) {
+        self.switch.cluster.take().send_replace(true);
     }
 
     /// Applies the link's rule to a new message.
     fn admit(
         self: &Rc<Self>,
         message: Message,
+        origin: Origin,
         cause: Option<String>,
         frame: Bytes,
         lane: &mpsc::Sender<Packet>,
@@ -155,7 +207,7 @@ impl Keeper {
         self.report_of(&message.from, cause, What::Link(Link::Sent(message.clone())));
         if self.switch.frozen.get() {
             let link = (message.from.clone(), message.to.clone());
-            let last = (message.id.clone(), self.run_of(&message.from));
+            let last = (message.id.clone(), origin.run);
             self.switch.last_admitted.borrow_mut().insert(link, last);
         }
         if rule.cut || self.switch.happens(rule.loss) {
@@ -164,7 +216,7 @@ impl Keeper {
         }
         let flight = Duration::from_micros(flight(speed, &message.from, &message.to));
         let due = Instant::now() + flight + Duration::from_millis(rule.delay_ms);
-        let packet = Packet { message, frame, due, at_once: false, command: None };
+        let packet = Packet { message, origin, frame, due, at_once: false, command: None };
         if self.switch.happens(rule.dup) {
             self.post(packet.clone(), lane);
         }
@@ -177,7 +229,7 @@ impl Keeper {
 
     fn hold(self: &Rc<Self>, packet: Packet, lane: &mpsc::Sender<Packet>, by_freeze: bool) {
         let (who, id) = (packet.message.from.clone(), packet.message.id.clone());
-        let held = Held { packet, lane: lane.clone(), by_freeze, run: self.run_of(&who) };
+        let held = Held { packet, lane: lane.clone(), by_freeze };
         self.switch.held.borrow_mut().push_back(held);
         if !by_freeze {
             self.report_of(&who, None, What::Link(Link::Held { id }));
@@ -199,13 +251,17 @@ impl Keeper {
     /// meantime.
     async fn when_due(
         self: &Rc<Self>,
-        packet: Packet,
+        mut packet: Packet,
         lane: &mpsc::WeakSender<Packet>,
     ) -> Option<Packet> {
         // Skip the timer for a message that is already due, because sleeping takes at least a
         // millisecond.
-        if packet.due > Instant::now() {
-            tokio::time::sleep_until(packet.due).await;
+        if packet.due > Instant::now() && !packet.origin.is_retired() {
+            packet.origin.sleep_until(packet.due).await;
+        }
+        if packet.origin.is_retired() {
+            self.report_dropped(&packet.message, "receiver down");
+            return None;
         }
         if packet.at_once {
             return Some(packet);
@@ -368,7 +424,7 @@ impl Keeper {
     pub(super) fn is_from_earlier_run(&self, message: &Message) -> bool {
         let held = self.switch.held.borrow();
         let held = held.iter().find(|held| held.packet.message.id == message.id);
-        held.is_some_and(|held| held.run != self.run_of(&message.from))
+        held.is_some_and(|held| held.packet.origin.run != self.run_of(&message.from))
     }
 
     fn may_arrive(&self, message: &Message) -> bool {
