@@ -6,13 +6,13 @@
 #   sudo bash real.sh union       a container on a read-only image with a writable branch
 #
 # Optional variables:
-#   SERVERS="a b c"   three machines that run glusterd and can resolve each other's names. Without
-#                     it, all three bricks are on this machine.
+#   SERVERS="a b c"   the host names of this machine and two others. All three must run glusterd and
+#                     resolve these names. Without it, all three bricks are on this machine.
 #   TEMPLATE=busybox  the template for lxc-create (default: download, which needs the internet)
 #   KEEP=1            keep the volume and the containers at the end
 #
 # Unlike a lab, this script changes the machine. It installs packages, and creates containers in
-# /var/lib/lxc and bricks in /srv/homework.
+# /var/lib/lxc and bricks in /srv/homework*.
 set -eu
 
 say() { printf '\n=== %s\n' "$*"; }
@@ -21,12 +21,33 @@ fail() { printf 'real.sh: %s\n' "$*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || fail "this needs root: sudo bash $0"
 command -v apt-get >/dev/null || fail "this is for Debian and Ubuntu (there is no apt-get here)"
 PART=${1:-all} TEMPLATE=${TEMPLATE:-download} LXC=/var/lib/lxc BRICKS=/srv/homework
+own=""    # the path of the brick that will be killed
 
 # The script deletes these at the end, so it must not start if they are already in use.
 for name in "$LXC"/{gv-client,aufstest1,aufstest2} "$BRICKS" /var/lib/glusterd/vols/gv0; do
     [ ! -e "$name" ] || fail "$name already exists; remove it first, or use another machine"
 done
 ! mountpoint -q /mnt/gv0 || fail "/mnt/gv0 is already mounted; unmount it first"
+read -ra servers <<<"${SERVERS:-}"
+if [ ${#servers[@]} != 0 ] && [[ ${#servers[@]} != 3 || " ${servers[*]} " != *" $(hostname) "* ]]; then
+    fail "SERVERS must name three machines, and one of them must be $(hostname)"
+fi
+
+# Repeats a command until it succeeds, for at most two minutes.
+wait_for() {
+    local deadline=$((SECONDS + 120))
+    until "$@"; do
+        [ $SECONDS -lt $deadline ] || fail "timed out waiting for: $*"
+        sleep 1
+    done
+}
+
+has_joined() { gluster pool list | grep -q "[[:space:]]$1[[:space:]]*Connected"; }
+is_online() { [ "$(gluster volume status gv0 detail | grep -c '^Online *: Y')" = 3 ]; }
+is_healed() {
+    gluster volume heal gv0 >/dev/null 2>&1
+    [ "$(gluster volume heal gv0 info | grep -c '^Number of entries: 0')" = 3 ]
+}
 
 # Installs a package unless its command already exists.
 need() {
@@ -53,20 +74,27 @@ volume() {
     systemctl start glusterd 2>/dev/null || pgrep -x glusterd >/dev/null || glusterd
 
     say "a volume of three replicas"
-    local bricks=() force=""
-    if [ -n "${SERVERS:-}" ]; then
-        for server in $SERVERS; do
-            [ "$server" = "$(hostname)" ] || gluster peer probe "$server"
-            bricks+=("$server:$BRICKS/brick")
+    local bricks=()
+    if [ ${#servers[@]} != 0 ]; then
+        # A new name for each run, because this script cannot remove the other machines' bricks.
+        own=$BRICKS-$(date +%s)
+        for server in "${servers[@]}"; do
+            bricks+=("$server:$own")
+            [ "$server" != "$(hostname)" ] || continue
+            gluster peer probe "$server"
+            wait_for has_joined "$server"
         done
     else
-        for n in 1 2 3; do mkdir -p "$BRICKS/brick$n"; bricks+=("$(hostname):$BRICKS/brick$n"); done
-        force=force    # gluster otherwise refuses to put all replicas on one machine
+        mkdir -p "$BRICKS"
+        own=$BRICKS/brick3
+        for n in 1 2 3; do bricks+=("$(hostname):$BRICKS/brick$n"); done
     fi
-    gluster volume info gv0 >/dev/null 2>&1 || gluster volume create gv0 replica 3 "${bricks[@]}" $force
-    gluster volume status gv0 >/dev/null 2>&1 || gluster volume start gv0
+    # force allows bricks on the root partition or on one machine.
+    gluster volume create gv0 replica 3 "${bricks[@]}" force
+    gluster volume start gv0
+    wait_for is_online
     mkdir -p /mnt/gv0
-    mountpoint -q /mnt/gv0 || mount -t glusterfs "${bricks[0]%%:*}:/gv0" /mnt/gv0
+    mount -t glusterfs "$(hostname):/gv0" /mnt/gv0
 
     say "the volume (its mount point, never a brick) in a container"
     create gv-client
@@ -74,19 +102,19 @@ volume() {
         echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> "$LXC/gv-client/config"
     start gv-client
     lxc-attach -n gv-client -- sh -c 'echo before > /mnt/gv0/before && grep /mnt/gv0 /proc/mounts'
-    [ -n "${SERVERS:-}" ] || ls "$BRICKS"/brick*/before
+    ls "$own"
 
     say "killing one brick process"
     local pid
-    pid=$(gluster volume status gv0 "${bricks[${#bricks[@]} - 1]}" | awk '/^Brick/ { print $NF }')
-    [ -n "${SERVERS:-}" ] || kill -9 "$pid"
+    pid=$(gluster volume status gv0 "$(hostname):$own" detail | awk '/^Pid/ { print $NF }')
+    kill -9 "$pid"
     lxc-attach -n gv-client -- sh -c 'cat /mnt/gv0/before; echo during > /mnt/gv0/during'
-    [ -n "${SERVERS:-}" ] || ls "$BRICKS/brick3"
+    ls "$own"
 
     say "restarting the brick and waiting for the heal"
     gluster volume start gv0 force
-    until [ "$(gluster volume heal gv0 info | awk '/^Number of entries/ { sum += $NF } END { print sum + 0 }')" = 0 ]; do sleep 1; done
-    [ -n "${SERVERS:-}" ] || ls "$BRICKS/brick3"
+    wait_for is_healed
+    ls "$own"
 }
 
 # Debian and Ubuntu no longer ship aufs. With overlayfs, lowerdir is the ro branch and upperdir the rw branch.
@@ -136,12 +164,18 @@ clean() {
     umount "$LXC/aufstest2/rootfs" 2>/dev/null || true
     umount /mnt/gv0 2>/dev/null || true
     if gluster volume info gv0 >/dev/null 2>&1; then
-        gluster --mode=script volume stop gv0 force && gluster --mode=script volume delete gv0
+        gluster --mode=script volume stop gv0 force || true
+        gluster --mode=script volume delete gv0
     fi
     for name in gv-client aufstest2 aufstest1; do [ ! -e "$LXC/$name" ] || lxc-destroy -n "$name" || true; done
-    rm -rf "$BRICKS"
+    rm -rf "$BRICKS" ${own:+"$own"}
+    [ -z "$own" ] || [ ${#servers[@]} = 0 ] ||
+        say "the other machines stay in the pool and keep their $own"
 }
 
-case $PART in volume) volume ;; union) image ;; all) volume; image ;; *) fail "the argument must be volume or union, or be omitted for both" ;; esac
-[ -n "${KEEP:-}" ] || clean
+case $PART in volume | union | all) ;; *) fail "the argument must be volume or union, or be omitted for both" ;; esac
+[ -n "${KEEP:-}" ] || trap clean EXIT
+[ "$PART" = union ] || volume
+[ "$PART" = volume ] || image
+[ -n "${KEEP:-}" ] || { trap - EXIT; clean; }
 say "done"

@@ -6,12 +6,13 @@
 #   sudo bash real.sh union       第四部分：同一个镜像，各自的可写层
 #
 # 可以设置：
-#   SERVERS="a b c"   三台运行 glusterd、彼此能用名字访问的机器；不设置时三个 brick 都在本机，
+#   SERVERS="a b c"   本机和另外两台机器的主机名。三台机器都要运行 glusterd，并能解析这些名字。
+#                     不设置时三个 brick 都在本机，
 #                     能看到复制与修复，但无法承受本机故障
 #   TEMPLATE=busybox  lxc-create 的模板（默认 download，从网络下载 Debian 镜像）
 #   KEEP=1            结束后保留一切
 #
-# 与实验环境不同，本脚本会改变这台机器：安装软件包，在 /var/lib/lxc 创建容器，在 /srv/homework 放置 brick。
+# 与实验环境不同，本脚本会改变这台机器：安装软件包，在 /var/lib/lxc 创建容器，在 /srv/homework* 放置 brick。
 set -eu
 
 say() { printf '\n=== %s\n' "$*"; }
@@ -20,12 +21,33 @@ fail() { printf 'real.sh: %s\n' "$*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || fail "需要 root：sudo bash $0"
 command -v apt-get >/dev/null || fail "只适用于 Debian 与 Ubuntu（这里没有 apt-get）"
 PART=${1:-all} TEMPLATE=${TEMPLATE:-download} LXC=/var/lib/lxc BRICKS=/srv/homework
+own=""    # 将被杀掉的 brick 的路径
 
 # 脚本结束时会删除这些内容，因此它们已被使用时不能开始。
 for name in "$LXC"/{gv-client,aufstest1,aufstest2} "$BRICKS" /var/lib/glusterd/vols/gv0; do
     [ ! -e "$name" ] || fail "$name 已存在；请先删除，或换一台机器"
 done
 ! mountpoint -q /mnt/gv0 || fail "/mnt/gv0 已被挂载；请先卸载"
+read -ra servers <<<"${SERVERS:-}"
+if [ ${#servers[@]} != 0 ] && [[ ${#servers[@]} != 3 || " ${servers[*]} " != *" $(hostname) "* ]]; then
+    fail "SERVERS 必须列出三台机器，其中一台是 $(hostname)"
+fi
+
+# 重复执行命令直到成功，最多等待两分钟。
+wait_for() {
+    local deadline=$((SECONDS + 120))
+    until "$@"; do
+        [ $SECONDS -lt $deadline ] || fail "等待超时：$*"
+        sleep 1
+    done
+}
+
+has_joined() { gluster pool list | grep -q "[[:space:]]$1[[:space:]]*Connected"; }
+is_online() { [ "$(gluster volume status gv0 detail | grep -c '^Online *: Y')" = 3 ]; }
+is_healed() {
+    gluster volume heal gv0 >/dev/null 2>&1
+    [ "$(gluster volume heal gv0 info | grep -c '^Number of entries: 0')" = 3 ]
+}
 
 # 缺少的软件包才安装，已有的不动。
 need() {
@@ -52,20 +74,27 @@ volume() {
     systemctl start glusterd 2>/dev/null || pgrep -x glusterd >/dev/null || glusterd
 
     say "三副本的卷"
-    local bricks=() force=""
-    if [ -n "${SERVERS:-}" ]; then
-        for server in $SERVERS; do
-            [ "$server" = "$(hostname)" ] || gluster peer probe "$server"
-            bricks+=("$server:$BRICKS/brick")
+    local bricks=()
+    if [ ${#servers[@]} != 0 ]; then
+        # 每次运行都使用新名字，因为本脚本无法删除其他机器上的 brick。
+        own=$BRICKS-$(date +%s)
+        for server in "${servers[@]}"; do
+            bricks+=("$server:$own")
+            [ "$server" != "$(hostname)" ] || continue
+            gluster peer probe "$server"
+            wait_for has_joined "$server"
         done
     else
-        for n in 1 2 3; do mkdir -p "$BRICKS/brick$n"; bricks+=("$(hostname):$BRICKS/brick$n"); done
-        force=force    # 否则 gluster 会拒绝把所有副本放在同一台机器上
+        mkdir -p "$BRICKS"
+        own=$BRICKS/brick3
+        for n in 1 2 3; do bricks+=("$(hostname):$BRICKS/brick$n"); done
     fi
-    gluster volume info gv0 >/dev/null 2>&1 || gluster volume create gv0 replica 3 "${bricks[@]}" $force
-    gluster volume status gv0 >/dev/null 2>&1 || gluster volume start gv0
+    # force 允许 brick 位于根分区或同一台机器上。
+    gluster volume create gv0 replica 3 "${bricks[@]}" force
+    gluster volume start gv0
+    wait_for is_online
     mkdir -p /mnt/gv0
-    mountpoint -q /mnt/gv0 || mount -t glusterfs "${bricks[0]%%:*}:/gv0" /mnt/gv0
+    mount -t glusterfs "$(hostname):/gv0" /mnt/gv0
 
     say "把卷（它的挂载点，而不是 brick）放进容器"
     create gv-client
@@ -73,19 +102,19 @@ volume() {
         echo 'lxc.mount.entry = /mnt/gv0 mnt/gv0 none bind,create=dir 0 0' >> "$LXC/gv-client/config"
     start gv-client
     lxc-attach -n gv-client -- sh -c 'echo before > /mnt/gv0/before && grep /mnt/gv0 /proc/mounts'
-    [ -n "${SERVERS:-}" ] || ls "$BRICKS"/brick*/before
+    ls "$own"
 
     say "杀掉一个 brick 进程（不是 glusterd，而是 brick）"
     local pid
-    pid=$(gluster volume status gv0 "${bricks[${#bricks[@]} - 1]}" | awk '/^Brick/ { print $NF }')
-    [ -n "${SERVERS:-}" ] || kill -9 "$pid"
+    pid=$(gluster volume status gv0 "$(hostname):$own" detail | awk '/^Pid/ { print $NF }')
+    kill -9 "$pid"
     lxc-attach -n gv-client -- sh -c 'cat /mnt/gv0/before; echo during > /mnt/gv0/during'
-    [ -n "${SERVERS:-}" ] || ls "$BRICKS/brick3"
+    ls "$own"
 
     say "brick 恢复并自我修复"
     gluster volume start gv0 force
-    until [ "$(gluster volume heal gv0 info | awk '/^Number of entries/ { sum += $NF } END { print sum + 0 }')" = 0 ]; do sleep 1; done
-    [ -n "${SERVERS:-}" ] || ls "$BRICKS/brick3"
+    wait_for is_healed
+    ls "$own"
 }
 
 # Debian 与 Ubuntu 的内核已不再带 aufs；这里用内核的 overlayfs 代替：lowerdir 是 =ro 分支，upperdir 是 =rw 分支。
@@ -135,12 +164,18 @@ clean() {
     umount "$LXC/aufstest2/rootfs" 2>/dev/null || true
     umount /mnt/gv0 2>/dev/null || true
     if gluster volume info gv0 >/dev/null 2>&1; then
-        gluster --mode=script volume stop gv0 force && gluster --mode=script volume delete gv0
+        gluster --mode=script volume stop gv0 force || true
+        gluster --mode=script volume delete gv0
     fi
     for name in gv-client aufstest2 aufstest1; do [ ! -e "$LXC/$name" ] || lxc-destroy -n "$name" || true; done
-    rm -rf "$BRICKS"
+    rm -rf "$BRICKS" ${own:+"$own"}
+    [ -z "$own" ] || [ ${#servers[@]} = 0 ] ||
+        say "其他机器仍留在存储池中，并保留各自的 $own"
 }
 
-case $PART in volume) volume ;; union) image ;; all) volume; image ;; *) fail "参数是 volume、union，或不写（两部分都做）" ;; esac
-[ -n "${KEEP:-}" ] || clean
+case $PART in volume | union | all) ;; *) fail "参数是 volume、union，或不写（两部分都做）" ;; esac
+[ -n "${KEEP:-}" ] || trap clean EXIT
+[ "$PART" = union ] || volume
+[ "$PART" = volume ] || image
+[ -n "${KEEP:-}" ] || { trap - EXIT; clean; }
 say "完成"
