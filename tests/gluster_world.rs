@@ -102,7 +102,7 @@ fn any_name_of_a_server_works_and_renaming_it_changes_nothing() {
         echo '10.77.1.2 beta' >>/etc/hosts
         hostname alpha; lab on server3 hostname gamma
         g peer probe beta; g peer probe gamma
-        has 'already in peer list' g peer probe server2
+        g peer probe server2; has 'already in peer list' g peer probe server2
         has 'Hostname: beta' lab on server3 gluster peer status
         has 'same server' g volume create bad replica 2 beta:/data/a server2:/data/b
         has 'all servers share' g volume create bad replica 2 alpha:/tmp/b beta:/tmp/b force

@@ -21,6 +21,7 @@ gluster-no-remote-host = Terrarium does not support `--remote-host`. Run `ssh SE
 gluster-unknown-flag = gluster: unrecognized option { $flag }. The options are --mode=script, --xml, --wignore, --version, --print-logdir, --print-statedumpdir and --help.
 gluster-too-many-replicas = The replica count can be at most { $limit }.
 gluster-bad-brick-name = Invalid brick { $brick }: a brick name can have at most { $limit } bytes, and cannot contain `..` or control characters.
+gluster-bad-range = Invalid range { $range }: write 0,START-LENGTH, such as 0,0-0 for the whole file.
 gluster-bad-option-text = a key and its value can have at most { $limit } bytes and cannot contain control characters; the key cannot contain `=`
 gluster-option-no-effect = note: stored, but has no effect in Terrarium: { $keys }
 gluster-other-options = The options above have an effect. Most other GlusterFS options can be set but have no effect; `gluster volume get VOLNAME all` lists them.

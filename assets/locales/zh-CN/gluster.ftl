@@ -21,6 +21,7 @@ gluster-no-remote-host = Terrarium 不支持 `--remote-host`。请改用 `ssh �
 gluster-unknown-flag = gluster：无法识别选项 { $flag }。可用的选项有 --mode=script、--xml、--wignore、--version、--print-logdir、--print-statedumpdir 和 --help。
 gluster-too-many-replicas = 副本数最多为 { $limit }。
 gluster-bad-brick-name = brick { $brick } 无效：名称最多 { $limit } 字节，且不能包含 `..` 或控制字符。
+gluster-bad-range = 范围 { $range } 无效：格式应为 0,START-LENGTH，例如 0,0-0 表示整个文件。
 gluster-bad-option-text = 键和值合计最多 { $limit } 字节，且不能包含控制字符；键中不能有 `=`
 gluster-option-no-effect = 提示：以下选项已保存，但在 Terrarium 中不起作用：{ $keys }
 gluster-other-options = 以上选项会实际生效。GlusterFS 的其他选项大多可以设置，但不起作用；`gluster volume get 卷名 all` 会列出全部选项。

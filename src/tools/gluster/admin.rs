@@ -74,20 +74,28 @@ pub fn sync(session: &Session, words: &[&str]) -> Outcome {
 
 pub fn clear_locks(session: &Session, words: &[&str]) -> Outcome {
     let [name, path, "kind", kind, class, range @ ..] = words else { return Err(Failure::Usage) };
-    match (*kind, *class, range) {
-        ("granted" | "all", "posix", []) => {}
+    let path = (*path).to_owned();
+    let query = match (*kind, *class, range) {
+        ("granted" | "all", "posix", []) => Query::ClearLocks { path },
+        ("granted" | "all", "posix", [range]) => {
+            let (start, length) = parse_range(range).ok_or_else(|| {
+                Failure::misused(crate::tools::output::told(
+                    "gluster-bad-range",
+                    &[("range", range)],
+                ))
+            })?;
+            Query::ClearRange { path, start, length }
+        }
         ("blocked" | "granted" | "all", "inode" | "entry" | "posix", _) => {
             let feature = format!("clear-locks … {}", words[2..].join(" "));
             return Err(Failure::unsupported(&feature, "gluster-instead-clear-locks"));
         }
         _ => return Err(Failure::misused("Error parsing options")),
-    }
+    };
     let failed = |why: String| Failure::Text(format!("Volume clear-locks unsuccessful\n{why}"));
     let volume = session.volume(name).map_err(failed)?;
     let (mut lines, mut error) = (String::new(), "");
-    for (brick, reply) in
-        session.query_bricks(&volume, &Query::ClearLocks { path: (*path).into() })?
-    {
+    for (brick, reply) in session.query_bricks(&volume, &query)? {
         match reply {
             Ok(Report::Cleared(count)) if count > 0 => {
                 lines +=
@@ -101,6 +109,12 @@ pub fn clear_locks(session: &Session, words: &[&str]) -> Outcome {
         return Err(failed(format!("clear-locks getxattr command failed. Reason: {error}")));
     }
     session.say(&format!("Volume clear-locks successful{lines}"), || leaf("volClearLocks", ""))
+}
+
+/// Parses the range `0,START-LENGTH`. The 0 says that START counts from the start of the file.
+fn parse_range(text: &str) -> Option<(u64, u64)> {
+    let (start, length) = text.strip_prefix("0,")?.split_once('-')?;
+    Some((start.parse().ok()?, length.parse().ok()?))
 }
 
 pub fn system(session: &Session, words: &[&str]) -> Outcome {

@@ -44,7 +44,11 @@ const COMMANDS: &[Command] = &[
         "<VOLNAME> [replica <COUNT>] <BRICK> ... <start|stop|status|commit|force>",
         bricks::remove,
     ),
-    ("volume replace-brick", "<VOLNAME> <SOURCE-BRICK> <NEW-BRICK> commit force", bricks::replace),
+    (
+        "volume replace-brick",
+        "<VOLNAME> <SOURCE-BRICK> <NEW-BRICK> {commit force}",
+        bricks::replace,
+    ),
     (
         "volume reset-brick",
         "<VOLNAME> <SOURCE-BRICK> {start | <NEW-BRICK> commit [force]}",
@@ -80,7 +84,7 @@ const COMMANDS: &[Command] = &[
     ),
     ("volume log", "<VOLNAME> rotate [BRICK]", admin::log),
     ("volume sync", "<HOSTNAME> [all|<VOLNAME>]", admin::sync),
-    ("volume clear-locks", "<VOLNAME> <path> kind {granted|all} posix", admin::clear_locks),
+    ("volume clear-locks", "<VOLNAME> <path> kind {granted|all} posix [range]", admin::clear_locks),
     ("system::", "{getspec <VOLNAME> | getwd | uuid get | help}", admin::system),
 ];
 
@@ -184,6 +188,7 @@ const SHORT_USAGE: &str = "
  --help  Shows the help information
  --version  Shows the version
  --print-logdir  Shows the log directory
+ --print-statedumpdir Shows the state dump directory
 ";
 
 fn help() -> u8 {

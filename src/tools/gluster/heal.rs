@@ -251,13 +251,10 @@ fn totals(all: &[Waiting], form: Form) -> Vec<(&'static str, &'static str, usize
 /// Resolves the split-brain of one file.
 fn resolve_split_brain(session: &Session, name: &str, how: &Resolution, file: &str) -> Outcome {
     if !file.starts_with('/') && !file.starts_with("gfid:") {
-        return Err(Failure::Text(
-            "<FILE> must be absolute path w.r.t. the volume, starting with '/'".into(),
-        ));
+        let why = "<FILE> must be absolute path w.r.t. the volume, starting with '/'";
+        return Err(refuse(session, why, 1));
     }
     let volume = healed_volume(session, name)?;
-    // The client expects a gfid in the form that `heal info` lists: `<gfid:…>`.
-    let file = &if file.starts_with('/') { file.to_owned() } else { format!("<{file}>") };
     match resolve(&volume, &session.source(), &session.place.name, file, how) {
         Ok(text) => say(&text),
         Err(why) => {
@@ -291,5 +288,5 @@ fn resolve_all(session: &Session, name: &str, brick: &str) -> Outcome {
             Err(why) => say(&why)?,
         }
     }
-    say(&format!("Status: Connected\nNumber of healed entries: {healed}"))
+    say(&format!("Status: Connected\nNumber of healed entries: {healed}\n"))
 }

@@ -125,8 +125,9 @@ fn tasks(
 
 /// Formats the progress table.
 fn table(reports: &[Report]) -> String {
-    let all: Vec<(&str, &Task)> =
+    let mut all: Vec<(&str, &Task)> =
         reports.iter().filter_map(|r| Some((r.host.as_str(), r.task.as_ref()?))).collect();
+    all.sort_by_key(|(host, _)| *host == "localhost");
     match all.first() {
         Some((_, task)) if task.mode == DefragMode::FixLayout => layout_table(&all),
         _ => files_table(&all),

@@ -176,7 +176,8 @@ impl View<'_> {
     fn self_heal_daemons(&self) -> &[Report] {
         let is_listed =
             self.is_whole && matches!(self.form, Form::Processes | Form::SelfHealDaemons);
-        if is_listed && self.volume.is_replicated() { self.reports } else { &[] }
+        let is_enabled = crate::volume::options::is_on(self.volume, "cluster.self-heal-daemon");
+        if is_listed && is_enabled && self.volume.is_replicated() { self.reports } else { &[] }
     }
 
     fn table(&self) -> String {

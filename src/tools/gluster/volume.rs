@@ -115,10 +115,14 @@ pub fn parse_new_brick(word: &str) -> Result<Brick, Failure> {
 
 fn check_name(name: &str) -> Result<(), String> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    let forbidden = name.chars().find(|c| !is_allowed(*c));
+    let complaint =
+        forbidden.map(|c| format!("Volume name should not contain \"{c}\" character.\n"));
     Err(match name {
         "all" => "\"all\" cannot be the name of a volume.".into(),
-        _ if name.is_empty() || !name.chars().all(is_allowed) => {
-            "Volume names can onlycontain alphanumeric, '-' and '_' characters.".into()
+        _ if name.is_empty() || complaint.is_some() => {
+            complaint.unwrap_or_default()
+                + "Volume names can onlycontain alphanumeric, '-' and '_' characters."
         }
         _ if name.len() > MAX_VOLUME_NAME => {
             format!("Volume name exceeds {MAX_VOLUME_NAME} characters.")

@@ -11,6 +11,7 @@ use super::locks::Session;
 use super::posix::PRIVATE;
 use crate::sys;
 use crate::volume::gfid::Gfid;
+use crate::volume::rpc::FileLock;
 use crate::volume::rpc::admin::{ClientStatus, Metric, Query, Report, Status, Top};
 use crate::volume::rpc::{Fop, Lock};
 
@@ -33,14 +34,21 @@ impl Brick {
             }
             Query::Throughput { write, block, count } => self.throughput(write, block, count)?,
             Query::Statedump => Report::Text(self.statedump()),
-            Query::ClearLocks { path } => {
-                let mut names = path.split('/').filter(|name| !name.is_empty());
-                let gfid = names.try_fold(Gfid::ROOT, |dir, name| {
-                    self.store.lookup(dir, name.as_bytes(), Gfid::default()).map(|inode| inode.gfid)
-                })?;
-                Report::Cleared(self.state.lock().file_locks.clear(gfid))
-            }
+            Query::ClearLocks { path } => self.clear_locks(&path, |_| true)?,
+            Query::ClearRange { path, start, length } => self.clear_locks(&path, |lock| {
+                let is_open_ended = lock.end >= i64::MAX as u64;
+                let own_length = if is_open_ended { 0 } else { lock.end - lock.start + 1 };
+                (lock.start, own_length) == (start, length)
+            })?,
         })
+    }
+
+    fn clear_locks(&self, path: &str, which: impl Fn(&FileLock) -> bool) -> nix::Result<Report> {
+        let mut names = path.split('/').filter(|name| !name.is_empty());
+        let gfid = names.try_fold(Gfid::ROOT, |dir, name| {
+            self.store.lookup(dir, name.as_bytes(), Gfid::default()).map(|inode| inode.gfid)
+        })?;
+        Ok(Report::Cleared(self.state.lock().file_locks.clear(gfid, which)))
     }
 
     fn status(&self, asking: Session) -> nix::Result<Status> {

@@ -43,9 +43,16 @@ impl FileLocks {
         });
     }
 
-    /// Releases all locks on a file and returns how many there were.
-    pub fn clear(&mut self, gfid: Gfid) -> usize {
-        self.0.remove(&gfid).map_or(0, |owners| owners.values().map(Vec::len).sum())
+    /// Releases the selected locks on a file and returns how many there were.
+    pub fn clear(&mut self, gfid: Gfid, which: impl Fn(&FileLock) -> bool) -> usize {
+        let Some(owners) = self.0.get_mut(&gfid) else { return 0 };
+        let release = |locks: &mut Vec<FileLock>| locks.extract_if(.., |lock| which(lock)).count();
+        let count = owners.values_mut().map(release).sum();
+        owners.retain(|_, locks| !locks.is_empty());
+        if owners.is_empty() {
+            self.0.remove(&gfid);
+        }
+        count
     }
 
     /// Returns every locked file with its locks.

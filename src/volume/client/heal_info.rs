@@ -181,6 +181,10 @@ fn resolve_in(
     if !blames.is_split(Kind::Data) && !blames.is_split(Kind::Metadata) {
         return Err(format!("Healing {path} failed: File not in split-brain."));
     }
+    if !blames.is_split(Kind::Data) && *how == Resolution::Bigger {
+        let advice = "Use source-brick option to heal metadata split-brain";
+        return Err(format!("Healing {path} failed: {advice}."));
+    }
     // Choose the source now, because healing one kind of change makes the timestamps equal.
     let source = chosen(&copies, blames.present() - set.shape.arbiters, choice)
         .map(Choice::Source)

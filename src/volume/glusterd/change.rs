@@ -90,6 +90,9 @@ pub enum Removal {
 /// The options that `volume reset V` leaves set.
 const KEPT_BY_RESET: [&str; 3] =
     ["storage.fips-mode-rchecksum", "transport.address-family", "nfs.disable"];
+/// GlusterFS turns this option off when it adds replicas, and on when it removes bricks and no
+/// replicas remain.
+const CLIENT_THREADS: &str = "performance.client-io-threads";
 /// The options that `volume profile V start` sets.
 const PROFILE: [&str; 2] = ["diagnostics.count-fop-hits", "diagnostics.latency-measurement"];
 
@@ -100,7 +103,7 @@ pub fn birth_options(replica: usize) -> Vec<(String, String)> {
         ("storage.fips-mode-rchecksum", "on"),
         ("transport.address-family", "inet"),
         ("nfs.disable", "on"),
-        ("performance.client-io-threads", "off"),
+        (CLIENT_THREADS, "off"),
     ];
     let own = if replica > 1 { &all[..] } else { &all[1..4] };
     own.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
@@ -196,6 +199,7 @@ impl Change {
             }
             Self::AddReplicas { bricks, replica, arbiter } => {
                 add_replicas(volume, bricks, *replica);
+                volume.set_option(CLIENT_THREADS, "off");
                 volume.arbiter = *arbiter;
             }
             Self::RemoveBrick { bricks, replica, step, .. } => {
@@ -253,6 +257,9 @@ fn remove_bricks(volume: &mut Volume, bricks: &[Brick], replica: Option<usize>, 
     volume.bricks.retain(|brick| !is_named(brick));
     if let Some(replica) = replica.filter(|replica| *replica < volume.replica) {
         (volume.replica, volume.arbiter) = (replica, 0);
+    }
+    if !volume.is_replicated() {
+        volume.set_option(CLIENT_THREADS, "on");
     }
 }
 

@@ -39,7 +39,7 @@ impl Manager {
         let hostname = server_name(host);
         let known = self.state().peer(&hostname).cloned();
         if let Some(peer) = known {
-            if peer.is_named(host) {
+            if peer.shown_names().iter().any(|name| name == host) {
                 return Ok(format!("Host {host} port 24007 already in peer list"));
             }
             let names = [peer.shown_names(), &[host.to_owned()][..]].concat();
@@ -54,9 +54,7 @@ impl Manager {
             _ => unreachable(),
         })?;
         self.log('I', &format!("Peer {host} ({uuid}) joined the pool"));
-        // A server that is probed by its address is shown under its name.
-        let is_alias = host != hostname && host.parse::<std::net::IpAddr>().is_err();
-        let names = if is_alias { vec![host.to_owned()] } else { vec![] };
+        let names = if host == hostname { vec![] } else { vec![host.to_owned()] };
         self.add_peers(vec![Peer { uuid, hostname, names }]);
         self.keep_all_peers();
         self.spread_pool(Some(&caller)).await;

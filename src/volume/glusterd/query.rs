@@ -67,6 +67,7 @@ impl Manager {
             {
                 Err(format!("Incorrect brick {brick} for volume {name}"))
             }
+            About::Heal { .. } if !is_started => Err(format!("Volume {name} is not started.")),
             _ if !is_started => Err(format!("Volume {name} is not started")),
             About::Heal { .. } | About::HealCount if !volume.is_replicated() => {
                 Err(format!("Volume {name} is not of type replicate/disperse"))

@@ -26,6 +26,9 @@ pub enum Query {
     Statedump,
     /// Drops the fcntl and flock locks on a path in the volume. Returns [`Report::Cleared`].
     ClearLocks { path: String },
+    /// Like [`Query::ClearLocks`], but drops only the locks on exactly this range of bytes. A
+    /// `length` of 0 extends to the end of the file.
+    ClearRange { path: String, start: u64, length: u64 },
 }
 
 /// What `volume top` ranks files by.
