@@ -147,6 +147,13 @@ impl Spec {
         Ok(spec)
     }
 
+    /// Returns true if LXC has this key, whether or not Terrarium supports it.
+    pub(crate) fn is_key(key: &str) -> bool {
+        let Some(key) = key.strip_prefix("lxc.") else { return false };
+        UNSUPPORTED.split(' ').any(|prefix| key.starts_with(prefix))
+            || !matches!(Self::default().apply(key, ""), Ok(false))
+    }
+
     /// Returns true if the container uses the network namespace of its server.
     pub fn shares_network(&self) -> bool {
         self.net.values().any(|n| n.kind == "none")

@@ -54,7 +54,7 @@ fn autostart_follows_the_order_and_runs_the_hooks() {
         grep STOPPED changes | grep -m 1 c1
         echo 'lxc.hook.pre-start = false' >> /var/lib/lxc/c1/config; lxc-start -n c1; echo $?
         lxc-checkpoint -n c1; echo $?"#;
-    let expected = "c2 0\nc1 0\ngrouped 0\nc1 c2\nContainer\nc1\nc2\n\
+    let expected = "c2 0\nc1 0\ngrouped 0\nc1\nc2\nContainer\nc1\nc2\n\
                     c2 lxc pre-start\nc2 lxc start-host\nc2 lxc post-stop\n\
                     'c1' changed state to [STOPPED]\n1\n3\n";
     check_as(Who::User, script, expected, &["`lxc.hook.pre-start = false` failed", "lxc-freeze"]);
@@ -163,4 +163,28 @@ fn the_status_describes_a_running_container() {
 fn messages_follow_the_users_language() {
     let script = "export LC_ALL=zh_CN.UTF-8; lxc-freeze -n c1; lxc-create -t ubuntu -n c1 >&2";
     check_as(Who::User, script, "", &["可以用 `lxc-ls`", "默认用户"]);
+}
+
+#[test]
+fn ssh_logs_in_as_the_named_user_of_a_container() {
+    let script = r#"
+        lxc-create -q -t ubuntu -n u; lxc-start -n u
+        ssh ubuntu@u 'echo $(id -un) $USER $PWD; touch own; touch /root/other 2>/dev/null; echo $?'
+        ssh nobody-here@u id -un; ssh u id -un
+        echo copied > f; scp f ubuntu@u: && ssh ubuntu@u cat f"#;
+    let expected = "ubuntu ubuntu /home/ubuntu\n1\nroot\nroot\ncopied\n";
+    if nix::unistd::geteuid().is_root() {
+        check_as(Who::Root, script, expected, &["has no user nobody-here"]);
+    } else {
+        super::common::skip::skip("only a world that root opened is sure to have several user IDs");
+    }
+}
+
+#[test]
+fn an_fstab_that_the_config_does_not_name_is_reported() {
+    let script = "
+        make c1; cd /var/lib/lxc/c1; echo '/srv mnt none bind 0 0' > fstab
+        lxc-start -n c1 2>&1 | grep -c 'add `lxc.mount.fstab = /var/lib/lxc/c1/fstab`'
+        lxc-stop -k -n c1; echo lxc.mount.fstab = $PWD/fstab >> config; lxc-start -n c1 2>&1";
+    check_as(Who::User, script, "1\n", &[]);
 }

@@ -14,7 +14,7 @@ fn the_download_template_asks_and_says_what_it_made() {
         lxc-create -t download -n no -- -d plan9; echo $?
         for c in asked silent alpine old; do system $c; done; lxc-ls
         grep -c '^ubuntu:' /var/lib/lxc/asked/rootfs/etc/passwd"#;
-    let expected = "rest\n0\n1\nubuntu\ndebian\nalpine\nubuntu\nalpine asked old silent\n1\n";
+    let expected = "rest\n0\n1\nubuntu\ndebian\nalpine\nubuntu\nalpine\nasked\nold\nsilent\n1\n";
     check_as(Who::User, script, expected, &["xenial s390x", "making ubuntu noble", "`plan9`"]);
 }
 
@@ -29,6 +29,7 @@ fn clones_share_the_base_and_keep_their_changes_apart() {
             lxc-stop -k -n $c
         done
         cat base/rootfs/root/file over/overlay/delta/root/file union/aufs/delta/root/file
+        cmp union/delta0/root/file union/aufs/delta/root/file 2>&1
         test $(du -sk over | cut -f 1) -lt 500 && echo thin
         for c in over union; do
             lxc-copy -n $c -N $c-copy; lxc-start $c-copy; on $c-copy 'cat /root/file; ls /var'
@@ -44,7 +45,7 @@ fn a_container_is_renamed_and_an_ephemeral_clone_disappears() {
         make c1; lxc-copy -n c1 -N c2 -R; lxc-copy -q -n c2 -e; lxc-ls; on c2_1 hostname
         lxc-stop -k -n c2_1; ls /var/lib/lxc; lxc-start -n c2; on c2 hostname
         lxc-clone -s -B aufs c2 c3; lxc-start-ephemeral -d -o c3 -n c4 > /dev/null; on c4 hostname";
-    check(script, "c2 c2_1\nc2_1\nc2\nc2\nc4\n", &[]);
+    check(script, "c2\nc2_1\nc2_1\nc2\nc2\nc4\n", &[]);
 }
 
 #[test]
@@ -92,7 +93,7 @@ fn an_image_becomes_a_union_of_its_layers() {
         lxc-stop -k -n web1; grep -c web1/rootfs /proc/self/mounts
         lxc-create -t oci -n no -- --url docker://alpine; lxc-create -t oci -n no -- high; lxc-ls"#;
     let expected =
-        "hidden\nkept\nhostname\nkept\nkept\ndark blue\nweb1\n1\n2\n0\nc1 flat web1 web2\n";
+        "hidden\nkept\nhostname\nkept\nkept\ndark blue\nweb1\n1\n2\n0\nc1\nflat\nweb1\nweb2\n";
     check(script, expected, &["docker save", "neither index.json"]);
 }
 

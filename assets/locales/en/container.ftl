@@ -25,6 +25,7 @@ container-mount-outside = the target { $value } is outside the container; remove
 # Starting and stopping.
 container-bind = cannot bind { $value } to { $target } in the container
 container-mount-fs = cannot mount { $value } at { $target } in the container
+container-fstab-unused = { $value } is not used; to use it, add `lxc.mount.fstab = { $value }` to the config
 container-no-mount-point = { $value } does not exist; add the option `create=dir` to create it
 container-layer-missing = the layer { $value } does not exist; restore it or correct lxc.rootfs.path
 container-overlay-failed = cannot mount { $value }: { $why }. If this file system does not support overlays, make the clone with `lxc-copy -s -B aufs`

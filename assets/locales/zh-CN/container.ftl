@@ -25,6 +25,7 @@ container-mount-outside = 目标 { $value } 位于容器之外；请去掉 `..`
 # 启动与停止。
 container-bind = 无法把 { $value } 绑定到容器中的 { $target }
 container-mount-fs = 无法把 { $value } 挂载到容器中的 { $target }
+container-fstab-unused = { $value } 未被使用；如需使用，请在配置文件中加入 `lxc.mount.fstab = { $value }`
 container-no-mount-point = { $value } 不存在；加上选项 `create=dir` 即可自动创建
 container-layer-missing = 层 { $value } 不存在；请恢复该目录或修改 lxc.rootfs.path
 container-overlay-failed = 无法挂载 { $value }：{ $why }。如果这个文件系统不支持 overlay，请改用 `lxc-copy -s -B aufs` 创建克隆

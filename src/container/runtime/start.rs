@@ -1,6 +1,7 @@
 //! Starting a container: the preparation in the world, and then the monitor. See the diagram in
 //! [`super`].
 
+use std::fs;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 
@@ -28,6 +29,7 @@ use crate::world::wire::{read_frame, write_frame};
 /// spec.
 pub(crate) fn prepare(place: &ContainerDir, mut spec: Spec) -> Result<Launch, Error> {
     hooks::run("pre-start", &spec, Some(&place.config_path()), None)?;
+    note_unused_fstab(place, &mut spec);
     let mut from_files = Vec::new();
     for path in &spec.fstabs {
         let text = store::read_text(Path::new(path))?;
@@ -41,6 +43,18 @@ pub(crate) fn prepare(place: &ContainerDir, mut spec: Spec) -> Result<Launch, Er
         .and_then(|()| Plan::make(&spec, &store::facts(&spec)).map_err(Error::said))
         .inspect_err(|_| undo(place, &spec))?;
     Ok(Launch { place: place.clone(), spec, plan, style: Style::default(), pidfile: None })
+}
+
+/// Warns about an `fstab` file next to the config that the config does not name. LXC ignores such a
+/// file too, but older guides assume that the template has named it.
+fn note_unused_fstab(place: &ContainerDir, spec: &mut Spec) {
+    let path = place.dir().join("fstab");
+    let is_entry = |line: &str| !line.trim().is_empty() && !line.trim().starts_with('#');
+    let has_entries = store::read_text(&path).is_ok_and(|text| text.lines().any(is_entry));
+    let is_this_file = |named: &String| fs::canonicalize(named).ok() == path.canonicalize().ok();
+    if has_entries && !spec.fstabs.iter().any(is_this_file) {
+        spec.notes.push(explain("container-fstab-unused", path.display()).to_string());
+    }
 }
 
 fn drop_impossible_settings(place: &ContainerDir, spec: &mut Spec) {

@@ -117,8 +117,19 @@ fn run(args: &Args, from: &ContainerDir, to: &ContainerDir) -> Result<(), Error>
     create_with(to, || {
         let root =
             if is_snapshot { layer_over(&spec, backend, to)? } else { copy_root(&spec, to)? };
+        link_old_delta(to, &root)?;
         write_identity(from, to, &root, &text, keep)
     })
+}
+
+/// Gives an aufs clone's writable layer its old name too. Only LXC 1 and 2 could make aufs clones,
+/// so every guide to them looks for the changes in `delta0`.
+fn link_old_delta(clone: &ContainerDir, root: &Spec) -> Result<(), Error> {
+    if root.layers.as_ref().is_none_or(|layers| layers.backend != Backend::Aufs) {
+        return Ok(());
+    }
+    let link = clone.dir().join("delta0");
+    std::os::unix::fs::symlink("aufs/delta", &link).at(&link)
 }
 
 /// Checks that a new container can be created at `place`.

@@ -9,13 +9,13 @@ use std::time::Duration;
 use clap::Parser;
 
 use super::common::{Common, Which, finish, parse};
-use super::pattern::Pattern;
 use crate::container::config::modern;
 use crate::container::protocol::{State, Status};
 use crate::container::runtime::store::{self, ContainerDir};
 use crate::container::runtime::{Doing, Error, client, inspect};
-use crate::container::spec::Autostart;
+use crate::container::spec::{Autostart, Spec};
 use crate::container::wording::explain;
+use crate::tools::system::pattern::Pattern;
 use crate::tools::{output::say, table::table};
 
 /// The default columns of `lxc-ls -f`.
@@ -143,7 +143,8 @@ fn list(lxcpath: &Path, args: &Ls) -> Result<(), Error> {
         say(&table(&header, &listed.iter().map(row).collect::<Result<Vec<_>, _>>()?));
     } else {
         let names: Vec<&str> = listed.iter().map(|container| container.name.as_str()).collect();
-        say(&(names.join(if args.line { "\n" } else { " " }) + "\n"));
+        let is_one_per_line = args.line || !std::io::stdout().is_terminal();
+        say(&(names.join(if is_one_per_line { "\n" } else { " " }) + "\n"));
     }
     Ok(())
 }
@@ -232,6 +233,13 @@ fn print_config(place: &ContainerDir, args: &Info) -> Result<(), Error> {
         let entries = store::entries(&args.rcfile.clone().unwrap_or_else(|| place.config_path()))?;
         let values = entries.iter().filter(|entry| entry.key == modern(key));
         let mut values: Vec<&str> = values.map(|entry| entry.value.as_str()).collect();
+        if values.is_empty() && !Spec::is_key(&modern(key)) {
+            eprintln!("{} invalid", key.escape_debug());
+            continue;
+        }
+        if modern(key) == "lxc.rootfs.path" {
+            values.iter_mut().for_each(|path| *path = path.strip_prefix("dir:").unwrap_or(path));
+        }
         // For a list key, an empty value clears the list. For all other keys, only the last value
         // applies.
         let lists = ["mount.entry", "cap.", "environment", "group", "hook.", "idmap", "address"];

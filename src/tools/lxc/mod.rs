@@ -17,7 +17,6 @@ mod host_info;
 mod legacy;
 pub mod ls;
 mod monitor;
-mod pattern;
 mod snapshot;
 pub mod start;
 pub mod stop;

@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 use clap::Parser;
 
 use super::common::{Common, UnusedRcfile, Which, fail, finish, parse};
-use super::pattern::Pattern;
 use crate::container::ContainerEvent;
 use crate::container::runtime::{Doing, Error, client};
 use crate::container::wording::explain;
 use crate::tools::output::say;
+use crate::tools::system::pattern::Pattern;
 use crate::world::What;
 use crate::world::client::{Client, Update};
 use crate::world::wire::socket_path;

@@ -13,6 +13,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, ValueEnum};
 
+use super::pattern::Pattern;
 use crate::i18n::Message;
 use crate::sys::{self, Of};
 use crate::volume::xattr::is_internal;
@@ -33,7 +34,7 @@ struct Get {
     /// Get the values of all attributes that match
     #[arg(short, long)]
     dump: bool,
-    /// Only names that contain PATTERN, or start with it after `^`; `-` matches all names
+    /// Only names that match this regular expression; `-` matches all names
     #[arg(
         short = 'm',
         long = "match",
@@ -80,14 +81,13 @@ struct Set {
 /// `getfattr`.
 pub fn get(args: &[OsString]) -> ExitCode {
     let options: Get = super::parse("getfattr", args);
-    let pattern = simplify(&options.pattern);
-    if pattern.contains(['[', '(', '|', '*', '+', '?', '$']) {
-        eprintln!(
-            "getfattr: {}",
-            Message::new("getfattr-pattern").with("pattern", &options.pattern)
-        );
-        return ExitCode::FAILURE;
-    }
+    let pattern = match compile(&options.pattern) {
+        Ok(pattern) => pattern,
+        Err(error) => {
+            eprintln!("getfattr: {error}");
+            return ExitCode::FAILURE;
+        }
+    };
     let mut progress = Progress::default();
     for file in &options.files {
         if let Err(why) = show(&options, &pattern, file, &mut progress) {
@@ -98,16 +98,8 @@ pub fn get(args: &[OsString]) -> ExitCode {
     if progress.failed { ExitCode::FAILURE } else { ExitCode::SUCCESS }
 }
 
-/// Simplifies a regular expression to the supported subset: a substring, or `^` and a prefix.
-fn simplify(pattern: &str) -> String {
-    let pattern = if pattern == "-" { "" } else { pattern };
-    pattern.replace("\\.", ".").trim_end_matches(".*").to_owned()
-}
-
-fn matches(pattern: &str, name: &str) -> bool {
-    pattern
-        .strip_prefix('^')
-        .map_or_else(|| name.contains(pattern), |begin| name.starts_with(begin))
+fn compile(pattern: &str) -> Result<Pattern, Message> {
+    Pattern::new(if ["-", ""].contains(&pattern) { "." } else { pattern })
 }
 
 /// State that is kept across files, so that the warning about slashes is printed only once.
@@ -119,7 +111,7 @@ struct Progress {
 
 fn show(
     options: &Get,
-    pattern: &str,
+    pattern: &Pattern,
     file: &OsString,
     progress: &mut Progress,
 ) -> Result<(), String> {
@@ -159,7 +151,12 @@ type Pair = (Vec<u8>, Option<Vec<u8>>);
 
 /// Reads one attribute.
 fn named(file: &OsString, key: &[u8]) -> io::Result<Pair> {
-    let value = value(file, key).or_else(|_| value(file, &stored_name(key)))?;
+    // A volume also answers `trusted.glusterfs.pathinfo` under a name that the kernel lets through.
+    let key_in_world = match key {
+        b"trusted.glusterfs.pathinfo" => b"glusterfs.pathinfo".to_vec(),
+        _ => stored_name(key),
+    };
+    let value = value(file, key).or_else(|_| value(file, &key_in_world))?;
     Ok((key.to_vec(), Some(value)))
 }
 
@@ -183,11 +180,11 @@ fn shown_name(key: &[u8]) -> Vec<u8> {
 }
 
 /// Returns all matching attributes, sorted by the names that the user sees.
-fn matching(options: &Get, pattern: &str, file: &OsString) -> io::Result<Vec<Pair>> {
+fn matching(options: &Get, pattern: &Pattern, file: &OsString) -> io::Result<Vec<Pair>> {
     let mut pairs = vec![];
     for key in on(file, sys::list_xattrs)? {
         let name = shown_name(&key);
-        if !matches(pattern, &String::from_utf8_lossy(&name)) {
+        if !pattern.matches(&String::from_utf8_lossy(&name)) {
             continue;
         }
         let value = options.dump.then(|| value(file, &key)).transpose()?;
@@ -298,7 +295,10 @@ mod tests {
     /// These patterns come from manuals and labs.
     #[test]
     fn names_are_matched_as_manuals_type_it() {
-        let fits = |pattern: &str, name| matches(&simplify(pattern), name);
+        let fits = |pattern: &str, name| compile(pattern).unwrap().matches(name);
+        assert!(
+            fits("dht$", "trusted.glusterfs.dht") && !fits("dht$", "trusted.glusterfs.dht.mds")
+        );
         assert!(fits(".", "trusted.gfid") && fits("-", "user.x") && fits("^user\\.", "user.x"));
         assert!(fits("trusted.*", "trusted.afr.gv0-client-2") && !fits("^user\\.", "trusted.gfid"));
     }

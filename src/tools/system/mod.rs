@@ -4,6 +4,7 @@ pub mod apt;
 mod disk;
 mod firewall;
 pub mod getfattr;
+pub(super) mod pattern;
 mod power;
 mod process_tools;
 pub mod quickstart;

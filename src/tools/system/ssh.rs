@@ -24,15 +24,50 @@ const SCP_VALUES: &str = "cDFiJloPSX";
 /// A machine that can run commands.
 enum Target {
     Server { name: String, holder: i32 },
-    Container { name: String, pid: i32 },
+    Container { name: String, pid: i32, account: Option<Account> },
+}
+
+/// A user of a container, other than root.
+struct Account {
+    /// The options that make `lxc-attach` run a command as this user.
+    options: Vec<String>,
+    shell: String,
+}
+
+impl Account {
+    /// Looks a user up in a container. Warns and returns `None` if the user does not exist there.
+    fn find(container: &str, user: &str) -> Option<Self> {
+        let attach = |args: &[&str]| {
+            let mut command = shim("lxc-attach");
+            let output = command.args(["-n", container]).args(args).stdin(Stdio::null()).output();
+            output.ok().filter(|output| output.status.success()).map(|output| output.stdout)
+        };
+        let passwd = attach(&["--", "head", "-c", "1048576", "/etc/passwd"]).unwrap_or_default();
+        let passwd = String::from_utf8_lossy(&passwd);
+        let mut entries = passwd.lines().map(|line| line.split(':').collect::<Vec<_>>());
+        let entry = entries.find(|fields| fields[0] == user).unwrap_or_default();
+        let [_, _, uid, gid, _, home, shell] = entry[..] else {
+            warn(Message::new("ssh-no-user").with("name", container).with("user", user));
+            return None;
+        };
+        let shell = if shell.is_empty() { "/bin/sh" } else { shell };
+        let variables = [("USER", user), ("LOGNAME", user), ("HOME", home), ("SHELL", shell)];
+        let mut options = variables.map(|(name, value)| format!("-v{name}={value}")).to_vec();
+        // Without subordinate IDs, only root's ID exists. Then only the environment changes.
+        match attach(&["-u", uid, "-g", gid, "--", "true"]) {
+            Some(_) => options.extend([format!("-u{uid}"), format!("-g{gid}")]),
+            None => warn(Message::new("sudo-same-id").with("user", user)),
+        }
+        Some(Self { options, shell: shell.into() })
+    }
 }
 
 impl Target {
     /// Finds the machine that `[user@]host` refers to. Starts a server that has not been used yet.
     fn find(destination: &str) -> Result<Self, Message> {
         let destination = destination.trim_start_matches("ssh://");
-        let host = destination.rsplit('@').next().unwrap_or(destination);
-        let Some(name) = names::server(host) else { return Self::find_container(host) };
+        let (user, host) = destination.rsplit_once('@').unwrap_or(("root", destination));
+        let Some(name) = names::server(host) else { return Self::find_container(user, host) };
         let start = || {
             let keeper = Client::connect(&wire::socket_path()).ok()?;
             keeper.run("ssh", world::Command::Server(name.clone())).ok()?;
@@ -44,7 +79,7 @@ impl Target {
         }
     }
 
-    fn find_container(host: &str) -> Result<Self, Message> {
+    fn find_container(user: &str, host: &str) -> Result<Self, Message> {
         let query = |tool: &str, args: &[&str]| {
             let output = shim(tool).args(args).stdin(Stdio::null()).output();
             let text = output.map(|output| output.stdout).unwrap_or_default();
@@ -60,12 +95,16 @@ impl Target {
         let unknown = Message::new("ssh-unknown-host").with("host", host);
         let name = found.ok_or(unknown.with("last", machines::SERVERS))?.clone();
         match info(&name, "-p").first().and_then(|pid| pid.parse().ok()) {
-            Some(pid) => Ok(Self::Container { name, pid }),
+            Some(pid) => {
+                let account = (user != "root").then(|| Account::find(&name, user)).flatten();
+                Ok(Self::Container { name, pid, account })
+            }
             None => Err(Message::new("ssh-container-off").with("name", name)),
         }
     }
 
-    /// Returns a command that runs `script`, or an interactive shell, in root's home directory.
+    /// Returns a command that runs `script`, or an interactive shell, in the user's home
+    /// directory.
     fn shell(&self, script: Option<&OsStr>) -> Command {
         match self {
             Self::Server { holder, .. } => {
@@ -73,6 +112,16 @@ impl Target {
                 let mut command = shim("terrarium");
                 command.args(["act-as", &holder.to_string(), "--dir", "/root", shell]);
                 command.args(script.into_iter().flat_map(|script| [OsStr::new("-c"), script]));
+                command
+            }
+            Self::Container { name, account: Some(account), .. } => {
+                let mut command = shim("lxc-attach");
+                command.args(["-n", name]).args(&account.options);
+                command.args(["--", "sh", "-c", r#"cd 2>/dev/null; exec "$@""#, "sh"]);
+                match script {
+                    Some(script) => command.args([&account.shell, "-c"]).arg(script),
+                    None => command.args([&account.shell, "-l"]),
+                };
                 command
             }
             Self::Container { name, .. } => {

@@ -1,4 +1,4 @@
-//! POSIX extended regular expressions, with which LXC's commands select containers by name.
+//! POSIX extended regular expressions, with which commands select containers and attributes by name.
 
 use std::ffi::CString;
 use std::mem::MaybeUninit;
@@ -7,7 +7,7 @@ use crate::container::wording::explain;
 use crate::i18n::Message;
 
 /// A compiled expression. It is boxed because the C library does not promise that it can be moved.
-pub(super) struct Pattern(Box<MaybeUninit<libc::regex_t>>);
+pub(in crate::tools) struct Pattern(Box<MaybeUninit<libc::regex_t>>);
 
 impl Pattern {
     pub fn new(expression: &str) -> Result<Self, Message> {
