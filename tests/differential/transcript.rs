@@ -25,6 +25,9 @@ const VOLATILE: &[(&str, &str)] = &[
 /// the rows for which it waits on several servers at once.
 const UNORDERED: &str = "^(/|<gfid:|Self-heal Daemon on | +server[0-9] |server[0-9]:.* locks=)";
 
+/// A command and the lines of its results.
+type Step<'a> = (&'a str, Vec<String>);
+
 /// A command whose results differ.
 pub struct Difference {
     /// `SCRIPT: COMMAND`, followed by ` [fails]` if the command fails on both sides.
@@ -42,8 +45,8 @@ fn normalise(line: &str) -> String {
 }
 
 /// Splits a transcript into its commands, each with its normalised results.
-fn commands(transcript: &str) -> Vec<(&str, Vec<String>)> {
-    let mut commands: Vec<(&str, Vec<String>)> = vec![];
+fn commands(transcript: &str) -> Vec<Step<'_>> {
+    let mut commands: Vec<Step> = vec![];
     for line in transcript.lines() {
         match line.strip_prefix("$ ") {
             Some(command) => commands.push((command, vec![])),
@@ -90,7 +93,7 @@ pub fn differences(script: &str, real: &str, model: &str) -> Vec<Difference> {
     let (real, model) = (commands(real), commands(model));
     assert_eq!(real.len(), model.len(), "{script}: the sides ran different commands");
     let fails = |lines: &[String]| lines.last().is_some_and(|line| line.starts_with('['));
-    let compare = |((command, real), (_, model)): (&(&str, Vec<String>), &(&str, Vec<String>))| {
+    let compare = |((command, real), (_, model)): (&Step, &Step)| {
         let mark = if fails(real) && fails(model) { " [fails]" } else { "" };
         Difference { command: format!("{script}: {command}{mark}"), lines: diff(real, model) }
     };

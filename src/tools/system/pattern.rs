@@ -1,4 +1,4 @@
-//! POSIX extended regular expressions, with which commands select containers and attributes by name.
+//! POSIX extended regular expressions, which select containers and attributes by name.
 
 use std::ffi::CString;
 use std::mem::MaybeUninit;
