@@ -63,7 +63,10 @@ pub struct Line(pub String);
 impl Line {
     fn parse<E: de::Error>(line: &str) -> Result<Self, E> {
         // A placeholder stands for one word or number, so any number will do for a syntax check.
-        let sample = super::text::fill(line, &|_| Some("1".into()));
+        // The numbers differ, because a command such as `cut` refuses to name a node twice.
+        let count = std::cell::Cell::new(0);
+        let number = |_: &str| Some((count.replace(count.get() + 1) + 1).to_string());
+        let sample = super::text::fill(line, &number);
         sample
             .parse::<Command>()
             .map_err(|e| E::custom(tr!("lab-not-a-command", line = line, why = e)))?;
