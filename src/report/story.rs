@@ -11,6 +11,7 @@ use crate::raft::{EntryView, RaftEvent, Role};
 use crate::union::UnionEvent;
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, Process, lived};
+use crate::world::safety::SafetyEvent;
 use crate::world::{Event, What, World};
 
 /// The largest number of sentences in a step's timeline, not counting deciding events.
@@ -145,6 +146,7 @@ const GAP: &str = "…";
 
 fn is_deciding(what: &What) -> bool {
     match what {
+        What::Safety(SafetyEvent::Violated(_)) => true,
         What::Raft(RaftEvent::Vote { why, .. }) => why == "log_not_up_to_date",
         What::Raft(RaftEvent::State { role, .. }) => *role == Role::Leader,
         What::Raft(RaftEvent::Truncated { .. }) | What::Volume(VolumeEvent::SplitBrain { .. }) => {
@@ -165,6 +167,7 @@ pub fn is_new_cluster(evidence: &Evidence, before: &Evidence) -> bool {
 /// entries, crashes, and what a union or volume does to a file. Commands are shown separately.
 fn is_notable(what: &What) -> bool {
     match what {
+        What::Safety(_) => true,
         What::Process(Process::Started { role, .. }) => role == "node" || role == "brick",
         What::Process(Process::Ended { how }) => how.starts_with("killed"),
         What::Process(Process::Paused | Process::Resumed) => true,
@@ -264,6 +267,7 @@ fn turn(world: &World, event: &Event) -> Option<u8> {
         }
         What::Raft(RaftEvent::Truncated { .. }) => Some(RARE),
         What::Raft(RaftEvent::Vote { why, .. }) if why == "log_not_up_to_date" => Some(RARE + 1),
+        What::Safety(SafetyEvent::Violated(_)) => Some(RARE + 2),
         _ => None,
     }
 }

@@ -10,6 +10,7 @@ use crate::lab::evidence::Evidence;
 use crate::raft::{EntryView, Index, RaftEvent, Role, Term};
 use crate::world::event::{self, Link, Process, lived};
 use crate::world::raft::Node;
+use crate::world::safety::SafetyEvent;
 use crate::world::{Event, What, World};
 
 /// The longest command or reply that is quoted, in columns.
@@ -151,6 +152,19 @@ impl Reader<'_> {
                     _ => return,
                 };
                 self.fault(who, id, role, node.term);
+            }
+            (What::Safety(safety), _) => {
+                let nodes = match safety {
+                    SafetyEvent::Switched(switch) if switch.secret => return,
+                    SafetyEvent::Switched(switch) => &switch.nodes,
+                    SafetyEvent::Violated(violation) => &violation.nodes,
+                };
+                let sentence = crate::diagram::describe::describe(self.texts, event).1;
+                let message = Message::new("report-verbatim").with("text", sentence);
+                self.open.clear();
+                for node in nodes {
+                    self.add(node, message.clone(), row(Weight::Deciding, Tone::Fault));
+                }
             }
             (What::Link(Link::Sent(message)), _) => {
                 self.sent.insert(message.id.clone(), message.clone());
