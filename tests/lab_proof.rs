@@ -5,6 +5,11 @@ use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 
+use terrarium::lab::Course;
+
+/// The number of labs that are tested at the same time.
+const WORKERS: usize = 6;
+
 /// Tests one lab, which must pass, and returns the result of each case.
 fn prove(lab: &std::ffi::OsStr) -> Vec<serde_json::Value> {
     let mut command = Command::new(env!("CARGO_BIN_EXE_terrarium"));
@@ -24,21 +29,34 @@ fn prove(lab: &std::ffi::OsStr) -> Vec<serde_json::Value> {
 /// Every step fails at first, passes when solved, and recognises each listed mistake.
 #[test]
 fn every_lab_is_proved_by_machine() {
-    let folders =
-        std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/labs")).unwrap().flatten();
-    let labs = folders.filter(|entry| entry.path().join("lab.yaml").exists());
-    let labs = std::sync::Mutex::new(labs.map(|entry| entry.file_name()).collect::<Vec<_>>());
-    // A lab spends most of its time waiting for elections and heals, so three run at once.
+    let course = Course::built_in();
+    assert_eq!(course.broken, [""; 0]);
+    let mut labs: Vec<_> = course.labs.iter().filter(|lab| !lab.is_real_only).collect();
+    // The workers take labs from the end. Starting the longest labs first shortens the whole run.
+    labs.sort_by_key(|lab| lab.steps.iter().map(|step| 2 + step.mistakes.len()).sum::<usize>());
+    let labs = std::sync::Mutex::new(labs);
+    // A lab spends most of its time waiting for elections and heals, so several run at once.
     let next = || labs.lock().unwrap().pop();
     let proofs: Vec<serde_json::Value> = std::thread::scope(|scope| {
-        let worker = || std::iter::from_fn(next).flat_map(|lab| prove(&lab)).collect::<Vec<_>>();
-        let workers = [(); 3].map(|()| scope.spawn(worker));
+        let worker =
+            || std::iter::from_fn(next).flat_map(|lab| prove(lab.id.as_ref())).collect::<Vec<_>>();
+        let workers = [(); WORKERS].map(|()| scope.spawn(worker));
         workers.into_iter().flat_map(|worker| worker.join().unwrap()).collect()
     });
     let solved = |lab: &str| {
         proofs.iter().filter(|proof| proof["lab"] == lab && proof["case"] == "solve").count()
     };
     assert_eq!((solved("raft-election-replication"), solved("raft-partition-safety")), (10, 5));
+    // Every variant of every challenge has a second solution.
+    for proof in proofs.iter().filter(|it| it["lab"].as_str().unwrap().ends_with("-challenges")) {
+        let case = proof["case"].as_str().unwrap();
+        let Some(variant) = case.strip_prefix("untouched") else { continue };
+        let is_second = |other: &serde_json::Value| {
+            (&other["lab"], &other["step"]) == (&proof["lab"], &proof["step"])
+                && other["case"] == format!("solve-2{variant}")
+        };
+        assert!(proofs.iter().any(is_second), "{proof}");
+    }
 }
 
 /// A simulated student passes the first step on a small screen in Chinese.

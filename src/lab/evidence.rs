@@ -185,7 +185,8 @@ const SCAN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// If the lab's diagram shows disk contents, requests a disk scan and waits for its events.
 pub(super) fn read_disks(stage: &Arc<dyn Stage>, lab: &Lab) {
-    let shows = lab.picture.is_some_and(|picture| picture != Picture::Cluster);
+    // A storage lab that names no diagram shows whichever diagrams have content.
+    let shows = lab.picture.map_or(lab.stage.nodes == 0, |picture| picture != Picture::Cluster);
     let status = shows.then(|| stage.run(Command::Status));
     if let Some(read) = status.and_then(|status| status.ok()?["seq"].as_u64()) {
         // The reply arrives before the events do.

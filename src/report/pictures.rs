@@ -49,10 +49,20 @@ impl Picture {
     }
 }
 
+/// Chooses the diagram for a step of a lab that names none, from what the step started with.
+fn storage_diagram(world: &World) -> Option<About> {
+    let diagrams = [
+        (About::Container, world.container.containers.is_empty()),
+        (About::Volume, world.volume.volumes.is_empty()),
+        (About::Union, world.union.mounts.is_empty()),
+    ];
+    diagrams.into_iter().find(|(_, is_empty)| !is_empty).map(|(about, _)| about)
+}
+
 /// Returns the snapshots of a step. The `about` argument selects the lab's diagram. A Raft step
 /// without a turning point gets no snapshot, because the cluster looks as it did before.
 pub fn of(evidence: &Evidence, about: Option<About>, texts: &Texts) -> Vec<Picture> {
-    let Some(about) = about else { return Vec::new() };
+    let Some(about) = about.or_else(|| storage_diagram(&evidence.start)) else { return Vec::new() };
     let picture = |(mut world, event): (World, Option<Arc<Event>>)| {
         // The screen shows the last command beside the diagram; the report lists it above.
         world.recent.retain(|event| !matches!(event.what, What::Command { .. }));
