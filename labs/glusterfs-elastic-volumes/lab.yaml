@@ -30,14 +30,17 @@ steps:
         shell: |
           gluster volume start gv0 && mount -t glusterfs server1:/gv0 /mnt/gv0 &&
           for i in $(seq 24); do echo $i > /mnt/gv0/{fruit}$i || exit 1; done
-      # Appends the next number twice a second, and logs every failure.
+      # Appends the next number twice a second, and logs every failure. It avoids the shell's own
+      # `echo`, which reports every failed write as "I/O error".
       - &writer
         shell: |
           mkdir -p /srv/writer && cd /srv/writer && echo $$ > running && : > errors
           echo 1 > /mnt/gv0/counter || exit 1
           (
             i=2
-            while sleep 0.5; grep -qsx $$ running; do echo $i >> /mnt/gv0/counter && i=$((i + 1)); done
+            while sleep 0.5; grep -qsx $$ running; do
+              env LC_ALL=C echo $i >> /mnt/gv0/counter && i=$((i + 1))
+            done
           ) < /dev/null > /dev/null 2>> errors &
     do:
       - look: tail -n 3 /mnt/gv0/counter
@@ -82,6 +85,7 @@ steps:
         done: &moved {seen: [{volume: {moved: {volume: gv0}}}], as: moved}
       - {look: gluster volume rebalance gv0 status, after: *moved}
       - look: ssh server4 ls /data/brick1/gv0
+        done: {seen: [{typed: {line: '*server4 *ls *', status: 0}}]}
     predict:
       - id: share
         options: [none, some, all]
@@ -90,7 +94,11 @@ steps:
     checks:
       - *four
       - *moved
-      - shell: {run: "lab on server4 find /data/brick1/gv0 -maxdepth 1 -name '{fruit}*' -size +0 | grep ."}
+      # The new brick may have any path.
+      - shell:
+          run: |
+            brick=$(gluster volume info gv0 | sed -n 's/^Brick[0-9]*: server4://p' | head -n 1)
+            lab on server4 find "$brick" -maxdepth 1 -name '{fruit}*' -size +0 | grep .
         as: received
       - *undisturbed
     mistakes:

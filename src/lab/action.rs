@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Deserializer, de};
 
-use super::check::{Check, CheckVisitor, Context, Needs};
+use super::check::{Check, CheckVisitor, Context, Needs, PATIENCE};
 pub use super::reset::Reset;
 use super::selector::Scene;
 use super::text::tr;
@@ -63,7 +63,10 @@ pub struct Line(pub String);
 impl Line {
     fn parse<E: de::Error>(line: &str) -> Result<Self, E> {
         // A placeholder stands for one word or number, so any number will do for a syntax check.
-        let sample = super::text::fill(line, &|_| Some("1".into()));
+        // The numbers differ, because a command such as `cut` refuses to name a node twice.
+        let count = std::cell::Cell::new(0);
+        let number = |_: &str| Some((count.replace(count.get() + 1) + 1).to_string());
+        let sample = super::text::fill(line, &number);
         sample
             .parse::<Command>()
             .map_err(|e| E::custom(tr!("lab-not-a-command", line = line, why = e)))?;
@@ -79,6 +82,14 @@ impl<'de> Deserialize<'de> for Line {
 
 /// The default time limit of `wait` and `repeat`.
 const WITHIN: Duration = Duration::from_secs(30);
+
+/// The time limit of an action on real machines, where a single `gluster` command can take seconds.
+pub(super) const REAL_LIMIT: Duration = Duration::from_secs(120);
+
+/// Returns the time limit of a command or a shell line.
+fn limit(context: &Context) -> Duration {
+    if context.world.real.is_some() { REAL_LIMIT } else { PATIENCE }
+}
 
 /// Parses a duration such as `20s`, `500ms` or `2m`.
 pub fn duration(text: &str) -> Result<Duration, String> {
@@ -197,7 +208,7 @@ impl Action {
                     .spawn(move || stage.run(command));
                 aside.map(drop).map_err(|e| format!("`{}`: {e}", line.0))
             }
-            Self::Shell(line) => match context.now().shell(line)? {
+            Self::Shell(line) => match context.now().shell_within(limit(context), line)? {
                 shelled if shelled.status == 0 => Ok(()),
                 shelled => Err(tr!(
                     "lab-command-failed",
@@ -227,7 +238,7 @@ impl Action {
 /// Runs a command in the world.
 pub fn order(context: &Context, command: Command) -> Result<(), String> {
     let shown = command.to_string();
-    context.ask(command).map(drop).map_err(|why| format!("`{shown}`: {why}"))
+    context.ask_within(limit(context), command).map(drop).map_err(|why| format!("`{shown}`: {why}"))
 }
 
 /// How long to retry a selector that matches no node. The events caused by the previous action can
@@ -368,7 +379,8 @@ fn all_follow(context: &Context) -> Result<(), String> {
 fn is_new(world: &World) -> bool {
     let is_new =
         |(name, node): (&Name, &Node)| world.runs(name) && node.term <= 1 && node.last() <= 1;
-    world.raft.nodes.iter().all(is_new) && world.links.rules.is_empty() && !world.frozen
+    let has_no_faults = world.links.rules.is_empty() && !world.safety.was_weakened;
+    world.raft.nodes.iter().all(is_new) && has_no_faults && !world.frozen
 }
 
 /// Freezes the clocks and empties the links, so that the next message on each link is one that the

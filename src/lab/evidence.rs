@@ -150,7 +150,8 @@ impl Evidence {
         seed: u64,
     ) -> Vec<CheckResult> {
         let context = self.context(lab, step, record, seed);
-        step.checks.iter().map(|check| check.evaluate(&context)).collect()
+        let checks = &step.for_student(&context.vars).checks;
+        checks.iter().map(|check| check.evaluate(&context)).collect()
     }
 
     /// Returns the world's state after the step's first N events, where N is the `events` argument.
@@ -184,7 +185,8 @@ const SCAN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// If the lab's diagram shows disk contents, requests a disk scan and waits for its events.
 pub(super) fn read_disks(stage: &Arc<dyn Stage>, lab: &Lab) {
-    let shows = lab.picture.is_some_and(|picture| picture != Picture::Cluster);
+    // A storage lab that names no diagram shows whichever diagrams have content.
+    let shows = lab.picture.map_or(lab.stage.nodes == 0, |picture| picture != Picture::Cluster);
     let status = shows.then(|| stage.run(Command::Status));
     if let Some(read) = status.and_then(|status| status.ok()?["seq"].as_u64()) {
         // The reply arrives before the events do.

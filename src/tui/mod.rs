@@ -21,6 +21,7 @@
 
 pub mod action;
 mod asciicast;
+mod banner;
 pub mod demo;
 mod draw;
 pub mod host;
@@ -37,6 +38,7 @@ pub(crate) mod playground;
 pub mod presenter;
 pub mod pty;
 
+mod real_banner;
 mod run;
 pub mod scene;
 mod screen_state;

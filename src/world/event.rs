@@ -96,6 +96,21 @@ pub enum What {
     Container(ContainerEvent),
     /// The keeper found that the contents of a disk have changed.
     Disk(DiskContents),
+    /// A safety rule of Raft was switched, or a safety property was violated.
+    Safety(super::safety::SafetyEvent),
+    /// The world runs on real machines. This is reported when the world opens, and again whenever a
+    /// server stops or resumes answering.
+    Real(RealMachines),
+}
+
+/// The state of the real machines on which a world runs.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RealMachines {
+    /// True if the machines are reached with SSH, and false if they run on the user's computer.
+    pub remote: bool,
+    /// The servers that do not answer. Their state is unknown.
+    pub unreachable: Vec<Name>,
 }
 
 impl What {
@@ -104,7 +119,8 @@ impl What {
     pub fn is_lasting(&self) -> bool {
         match self {
             Self::Opened { .. } | Self::Closed | Self::Returned { .. } | Self::Typed { .. } => true,
-            Self::Clock { .. } | Self::Process(_) => true,
+            Self::Clock { .. } | Self::Process(_) | Self::Safety(_) => true,
+            Self::Command { .. } => self.renews(),
             Self::Link(link) => matches!(link, Link::Rule { .. }),
             Self::Container(happened) => matches!(happened, ContainerEvent::Room(_)),
             _ => false,
