@@ -8,7 +8,7 @@ one_leader:
   lonely: >-
     {leader} considers itself the leader of term {term}, but only {flock} of {nodes} nodes support
     it.
-  barred: '{leader} is still the leader (term {term}); another node should be.'
+  barred: '{leader} is still the leader (term {term}); another node should take over.'
   look: ''
 no_leader:
   hoped: There is no leader.
@@ -86,7 +86,7 @@ logs_equal:
 seen:
   hoped: The events that this step describes occur in order.
   all: ''
-  spoiled: The events occurred, but so did one that must not occur.
+  spoiled: The expected events occurred, but so did an event that this step forbids.
   part: Only some of the events have occurred so far.
   none: This has not happened yet.
   raft_state: '{who} became a {role} in term {term}.'
@@ -212,14 +212,14 @@ not:
   hoped: This condition does not hold.
 returned:
   anew: >-
-    Welcome back. Part of this step could not be saved, so it starts **from the beginning**. Your
-    answers were kept.
+    Welcome back. Part of this step's state could not be saved, so the step starts **from the
+    beginning**. Your answers were kept.
   again: >-
     Welcome back. This step was set up again, and your commands were replayed. The nodes may have
     other roles now. Your answers were kept.
   redone: >-
-    Welcome back. Part of this step existed only in memory, so it was set up again and your commands
-    were replayed. Your answers were kept.
+    Welcome back. Part of this step's state existed only in memory, so the step was set up again and
+    your commands were replayed. Your answers were kept.
   whole: >-
     Welcome back. Files, unions, volumes and containers are as you left them. Programs that you
     started have exited, `/tmp` is empty, and other mounts (`--bind`, tmpfs) are gone.

@@ -81,7 +81,7 @@ logs_equal:
 seen:
   hoped: 这一步要求的事件依次发生。
   all: ''
-  spoiled: 这些事件发生了，但同时发生了不应发生的事件。
+  spoiled: 预期的事件已发生，但还发生了这一步不允许的事件。
   part: 目前只发生了其中一部分。
   none: 尚未发生。
   raft_state: '{who} 在 term {term} 成为 {role}。'

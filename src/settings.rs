@@ -47,8 +47,9 @@ impl Settings {
         })
     }
 
-    /// Reads the user's settings and returns any warning instead of printing it. No later call
-    /// prints one either, because the caller draws on the whole terminal.
+    /// Reads the user's settings and returns any warning instead of printing it. Later calls of
+    /// other functions print no warning either, because the caller draws on the whole terminal and
+    /// printing would corrupt the display.
     pub(crate) fn load_for_screen() -> (Self, Option<String>) {
         WARNED.store(true, Ordering::Relaxed);
         match state_folder::folder().map(|folder| Self::read(&folder)).transpose() {
@@ -62,7 +63,8 @@ impl Settings {
         self.language.as_deref().map_or_else(Texts::of_environment, Texts::new)
     }
 
-    /// Returns the chosen theme, or else the one that suits a `light` or dark terminal.
+    /// Returns the theme that the user chose. If there is none, returns the default for the
+    /// terminal's background, which is light if the `light` argument is true.
     pub fn theme(&self, light: bool) -> Theme {
         let default = if light { "light" } else { "dark" };
         Theme::new(self.theme.as_deref().unwrap_or(default), Depth::of_environment())
@@ -96,8 +98,8 @@ impl Settings {
         stored::write(&path, self).map_err(|error| FileError::new(&path, Problem::Io(error)))
     }
 
-    /// Renders a warning about the file. It names its language explicitly, because the usual way
-    /// to find the language is to load these settings.
+    /// Renders a warning about the file. The language is taken directly from these settings,
+    /// because looking up the current language in the usual way would load the settings again.
     pub(crate) fn warning(&self, error: &FileError) -> String {
         let texts = self.texts();
         plain(&texts.with("settings-unusable", &[("why", error.message().render(&texts).into())]))

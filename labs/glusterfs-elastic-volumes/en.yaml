@@ -39,7 +39,7 @@ steps:
         options:
           'yes': 'yes'
           'no': 'no'
-        because: It has no brick of gv0 yet.
+        because: server4 has no brick of gv0 yet.
 
   grow:
     title: Expand the volume
@@ -99,8 +99,8 @@ steps:
       - The old brick leaves the volume immediately. Where else are the files stored?
     debrief: >-
       `replace-brick` swaps in an empty brick and marks it as out of date. The self-heal daemon then
-      fills it from the other two replicas. They are a majority, so they keep serving clients. The
-      same command replaces a failed disk.
+      fills it from the other two replicas. Those two are a majority, so the volume keeps serving
+      clients. The same command replaces a failed disk.
     says:
       replaced: gv0 has three running bricks, and one of them is on server4.
       replaced-saw: The brick has not been replaced yet.
@@ -151,8 +151,8 @@ steps:
       complete-saw: Some files are missing.
       complete-look: '`ls /mnt/gv0`'
       forced: >-
-        The brick was removed before its files had moved, so they are missing from the volume. Use
-        `start`, wait, and then `commit`.
+        The brick was removed before its files had moved, so those files are missing from the
+        volume. Use `start`, wait, and then `commit`.
       writer: The writer has had no errors, and no number is missing from its file.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'

@@ -32,7 +32,7 @@ steps:
       failure, and you can run commands on any server.
 
       *On real machines*, install `glusterfs-server` on each server, start glusterd, and open port
-      24007 and the ports from 49152 upwards between them.
+      24007 and the ports from 49152 upwards between the servers.
     says:
       three: server2 and server3 are connected members of the pool.
       three-saw: At least one of the two servers is missing.
@@ -163,7 +163,7 @@ steps:
       nothing: it stops only the management daemon, and the brick keeps serving.
 
       {victim} missed your write, and the other two bricks have recorded that. The next step uses
-      these records to repair its brick.
+      these records to repair the brick that is down.
     says:
       missed: The running bricks have recorded what {victim} missed.
       missed-saw: '{victim} has not missed anything yet.'
@@ -261,8 +261,8 @@ steps:
       a second brick returns.
 
       The reason is the same as in Raft: if a minority accepted writes, the copies could diverge.
-      Volumes with three replicas use `cluster.quorum-type auto` by default. Volumes with two do
-      not, and the next step shows the consequence.
+      Volumes with three replicas use `cluster.quorum-type auto` by default. Volumes with two
+      replicas do not, and the next step shows the consequence.
     says:
       refused: Reading {note} fails with "Transport endpoint is not connected".
       refused-saw: Reading does not fail with that error yet.
@@ -324,8 +324,8 @@ steps:
       refused-saw: Reading does not fail with that error yet.
       refused-look: '`cat /mnt/gv1/{note}`'
       deleted: >-
-        `{note}` is no longer on the volume, and a new file would not have its history. If you only
-        renamed it, rename it back.
+        `{note}` is no longer on the volume, and a new file would not have its record of missed
+        writes. If you only renamed it, rename it back.
       healed-between: >-
         Both servers were running at the same time, so the missed write was healed. The server that
         received the write must stop **before** the other one returns. Try again.
@@ -374,7 +374,7 @@ steps:
         `ssh server1 cat /data/brick1/gv1/{note}`, `ssh server2 cat /data/brick1/gv1/{note}`
       the-older: >-
         The newest copy can no longer be chosen: you kept the older copy, or changed the file
-        afterwards. Writing {m} again does not restore it. Use `latest-mtime`.
+        afterwards. Writing {m} again does not count as healing. Use `latest-mtime`.
       not-by-itself: >-
         The file is still in split-brain. The self-heal daemon cannot choose a copy, so you have to.
     predict:

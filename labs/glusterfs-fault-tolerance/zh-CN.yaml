@@ -49,7 +49,7 @@ steps:
       - '`replica 3` 表示每三个 brick 为一组，内容完全相同。'
       - 三个副本坏掉一个，剩下的两个仍然是多数。
     debrief: |
-      `gluster volume info gv0` 显示 `1 x 3 = 3`，即一个副本组，含三个 brick。每个 brick 都有自己的进程 **glusterfsd**，每台服务器还运行一个自愈进程。glusterd 只负责管理，文件数据不经过它。
+      `gluster volume info gv0` 显示 `1 x 3 = 3`，即一个副本集，含三个 brick。每个 brick 都有自己的进程 **glusterfsd**，每台服务器还运行一个自愈进程。glusterd 只负责管理，文件数据不经过它。
 
       为什么不用两个副本？两台服务器失去联系时，哪一台都不占多数：要么都停止服务，要么冒险接受互相冲突的写入。最后两步将演示这种情况。
     says:
@@ -62,7 +62,7 @@ steps:
       servers: 三个 brick 都在线，且位于不同的服务器上。
       servers-saw: 有 brick 不在线，或者两个 brick 在同一台服务器上。
       servers-look: '`gluster volume status gv0`'
-      not-three: gv0 不是**三台服务器上的三个副本**。不写 `replica 3`，每个文件就只有一份；如果只有两个副本，或两个副本在同一台服务器上，坏一台就凑不够多数。
+      not-three: gv0 没有做到**在三台服务器上各存一个副本**。不写 `replica 3`，每个文件就只有一份；如果只有两个副本，或两个副本在同一台服务器上，坏一台就凑不够多数。
       taken: gv0 要用的目录已经是另一个卷的 brick。
       marked: 这些目录曾用作另一个卷的 brick，该卷已删除。要再次使用，需要加上 `force`。
       not-started: 卷已创建但没有启动，所以还没有 brick 进程。
@@ -131,7 +131,7 @@ steps:
     debrief: |
       一个 brick 停止后，读写仍然正常，因为剩下的两个 brick 仍是多数。验证容错必须杀掉 **brick 进程**；`systemctl stop glusterd` 说明不了问题，它只停止管理进程，brick 仍在提供服务。
 
-      {victim} 错过了你的写入，另外两个 brick 已把这件事记录下来。下一步将依据这些记录进行修复。
+      {victim} 错过了你的写入，另外两个 brick 已把这件事记录下来。下一步将依据这些记录修复该 brick。
     says:
       missed: 存活的 brick 已记录了 {victim} 错过的写入。
       missed-saw: '{victim} 还没有错过任何写入。'
@@ -192,7 +192,7 @@ steps:
           victim: 在停机的那个 brick 上
           nobody: 没有记录，必须逐个比较文件
         against: brick 只能记录它收到的写入。
-        because: 已停止的 brick 无法记录，记录保存在写入成功的 brick 上。
+        because: 已停止的 brick 无法记录任何内容，所以记录保存在写入成功的 brick 上。
 
   quorum:
     title: 失去多数

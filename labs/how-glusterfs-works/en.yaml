@@ -142,9 +142,9 @@ steps:
       - Look at the mode (`---------T`) and the size (0) of the file on server1.
     debrief: |
       A new name has a new hash, so clients ask a different brick. But **a rename never moves
-      data**. Instead, that brick gets a **link-to file**, an empty file with the mode `---------T`.
-      Its attribute `trusted.glusterfs.dht.linkto` names the brick that has the data. A client
-      follows this pointer, at the cost of one more round trip.
+      data**. Instead, the new name's brick gets a **link-to file**, an empty file with the mode
+      `---------T`. Its attribute `trusted.glusterfs.dht.linkto` names the brick that has the data.
+      A client follows this pointer, at the cost of one more round trip.
 
       The mount never shows link-to files. Link-to files are also created when a brick is full, and
       when the ranges have changed but the files have not moved yet. A `rebalance` moves each file
@@ -274,8 +274,8 @@ steps:
         `fix-layout` reassigned the ranges, so **new** files can go to server3. Now move the
         existing files too.
       not-rebalanced: >-
-        The brick was added, but no directory uses it: the ranges of server1 and server2 still cover
-        all hash values.
+        The brick was added, but no directory's layout includes it: the ranges of server1 and
+        server2 still cover all hash values.
     predict:
       fresh:
         ask: After `add-brick` alone, will any new files in /mnt/gv0 go to server3?
@@ -322,7 +322,7 @@ steps:
 
       The **client** does the distributing and replicating. The server in the mount command only
       supplies the volume's configuration (the volfile), so it is not a bottleneck, and the mount
-      survives if it fails later.
+      keeps working if that server fails later.
     says:
       replica: There is a volume with three replicas (1 x 3 = 3).
       replica-saw: There is no such volume.
@@ -382,11 +382,11 @@ steps:
       GlusterFS uses neither clocks nor version numbers to find the newest copy. Before a write, the
       replicate translator marks the file as dirty on every brick. Afterwards, each brick that
       succeeded increments a **pending counter** for each brick that failed. A copy is up to date if
-      no brick has a pending count for it, so healing need not compare contents.
+      no other brick has a nonzero counter for it, so healing need not compare contents.
 
       If you run `lab start {victim}`, the self-heal daemon copies the missed data and clears the
       counters. If two copies mark **each other** as out of date, the file is in split-brain. The
-      next lab covers both.
+      next lab covers healing and split-brain.
     says:
       another-brick: >-
         The brick of another server is down. This step kills only the brick of {victim}, so restart

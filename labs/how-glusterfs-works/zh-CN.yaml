@@ -105,7 +105,7 @@ steps:
       - 给 1 TB 的文件改名，应当和给空文件改名一样快。
       - 请注意 server1 上新文件的权限（`---------T`）和大小（0）。
     debrief: |
-      改名后哈希值变了，客户端会去访问另一个 brick。但是**改名从不移动数据**，GlusterFS 只在该 brick 上创建一个**链接文件**（link-to file）：它是权限为 `---------T` 的空文件，扩展属性 `trusted.glusterfs.dht.linkto` 指出数据所在的 brick。客户端据此找到数据，代价只是多一次网络往返。
+      改名后哈希值变了，客户端会去访问另一个 brick。但是**改名从不移动数据**，GlusterFS 只在新名字对应的 brick 上创建一个**链接文件**（link-to file）：它是权限为 `---------T` 的空文件，扩展属性 `trusted.glusterfs.dht.linkto` 指出数据所在的 brick。客户端据此找到数据，代价只是多一次网络往返。
 
       挂载点中看不到链接文件。brick 已满，或者区间已调整而文件尚未迁移时，也会产生链接文件。`rebalance`（再平衡）会把数据迁移到哈希值所属的 brick。
     says:
@@ -195,7 +195,7 @@ steps:
       whole-look: '`grep -c . /mnt/gv0/*`'
       made-anew: 你删除了 gv0，服务因此中断。这一步要求在**卷运行期间**添加 brick。
       layout-only: '`fix-layout` 已重新分配区间，**新**文件可以写到 server3 了，但已有的文件还在原处。现在请迁移它们。'
-      not-rebalanced: brick 已添加，但还没有目录使用它：server1 和 server2 的区间仍覆盖全部哈希值。
+      not-rebalanced: brick 已添加，但还没有任何目录的布局包含它：server1 和 server2 的区间仍覆盖全部哈希值。
     predict:
       fresh:
         ask: 只执行 `add-brick` 之后，/mnt/gv0 中的新文件会写到 server3 吗？
@@ -272,9 +272,9 @@ steps:
       - 已停止的 brick 无法记录任何内容。哪些 brick 收到了这次写入？
       - 写入改变数据，`chmod` 改变元数据，新建文件改变目录项。
     debrief: |
-      GlusterFS 既不靠时钟也不靠版本号来判断哪个副本较新。写入之前，replicate 在所有 brick 上把文件标记为 dirty；写入之后，写入成功的 brick 为每个写入失败的 brick 增加**待修复计数**（pending counter）。一个副本只要没有被标记为待修复，就是最新的，所以修复时不必比较文件内容。
+      GlusterFS 既不靠时钟也不靠版本号来判断哪个副本较新。写入之前，replicate 在所有 brick 上把文件标记为 dirty；写入之后，每个写入成功的 brick 都会递增**待修复计数**（pending counter），记下哪些 brick 写入失败。一个副本只要没有被标记为待修复，就是最新的，所以修复时不必比较文件内容。
 
-      执行 `lab start {victim}` 后，自愈进程会补上错过的数据并清零计数器。如果两个副本**互相**把对方标记为待修复，文件就处于脑裂（split-brain）状态。下一个实验将演示这两种情况。
+      执行 `lab start {victim}` 后，自愈进程会补上错过的数据并清零计数器。如果两个副本**互相**把对方标记为待修复，文件就处于脑裂（split-brain）状态。下一个实验将演示自愈和脑裂。
     says:
       another-brick: 另一台服务器的 brick 已停止。这一步只应杀掉 {victim} 的 brick，请先把其他 brick 重新启动。
       noted: 两个存活的 brick 都把 {victim} 的 brick 标记为待修复。

@@ -142,8 +142,8 @@ steps:
       - Nothing was written in aufstest3, but what does its /home contain?
     debrief: |
       The container can write now, but it writes to the **image**. The checksum has changed, and
-      every other container sees the change. If one container damages its system, it damages all of
-      them, so a shared image must not be writable.
+      every other container sees the change. If one container damages its system, it damages every
+      container, so a shared image must not be writable.
 
       Even the mount itself changed the image: AUFS keeps `.wh..wh.aufs` and a few other internal
       files in each writable branch.
@@ -170,7 +170,8 @@ steps:
           'yes': 'yes'
           'no': 'no'
         because: >-
-          aufstest3 uses the same image. Its `ro` mount does not stop other containers from writing.
+          aufstest3 uses the same image. Mounting the image `ro` there does not stop aufstest2 from
+          changing it.
 
   writable-layer:
     title: 'The solution: a writable layer on top'
@@ -215,8 +216,8 @@ steps:
         A file was added to the image itself, so every container would have it. Remove the file,
         because the image must not change.
       still-read-only: >-
-        The union still has only the read-only image. Stop the container and unmount, then mount
-        again with the writable layer leftmost.
+        The union still has only the read-only image. Stop the container and unmount the union, then
+        mount it again with the writable layer leftmost.
       base-writable: >-
         The image was mounted writable, so every write changes it. Use `=rw` for the writable layer
         and `=ro` for the image.
@@ -372,7 +373,7 @@ steps:
         an empty layer, so remove the file.
       shared-writable: >-
         Both containers use the same writable layer. Each would see the other's changes, and
-        concurrent writes could corrupt both. Unmount, then mount again with
+        concurrent writes could corrupt that layer. Unmount, then mount again with
         `aufstest3/writable/=rw`.
       config-not-edited: >-
         aufstest3/config still names the root directory of aufstest2, so aufstest3 writes there.
@@ -417,7 +418,7 @@ steps:
       A real Debian image has hundreds of megabytes, so the saving is even larger.
     says:
       of-a-container: >-
-        You copied a container, including its own files. Remove the copy, then copy the image,
+        You copied a container that has its own changes. Remove the copy, then copy the image,
         aufstest1.
       image: The container fullcopy was copied from the image, aufstest1.
       in-the-way: >-

@@ -32,7 +32,7 @@ steps:
       hash-look: '`tar -C /var/lib/lxc/aufstest1 --sort=name --mtime=@0 -c rootfs | sha256sum; cat /srv/base.sha256`'
       other-name: 你创建的容器名字不对，本实验各步骤都使用 aufstest1。
       renamed: aufstest1/config 中仍是容器原来的名字，而 `lxc-create` 不会覆盖已有的容器。请修正含有旧名字的两行。
-      no-hash: /srv/base.sha256 不存在，或者是用别的命令算出的。后面的步骤需要用这条命令算出的校验和。
+      no-hash: /srv/base.sha256 不存在，或者是用别的命令算出的。请严格按照给出的命令计算，后面的步骤要用到这个校验和。
     predict:
       rootfs:
         ask: 容器的根文件系统在磁盘上以什么形式保存？
@@ -189,7 +189,7 @@ steps:
       - 比较镜像和可写层中的这个文件。
     hints:
       - 修改只读分支中的文件会触发写时复制（copy-up）。
-      - 一个层要么保存整个文件，要么完全没有。
+      - 每一层要么保存整个文件，要么完全不保存。
     debrief: 修改镜像中的文件之前，AUFS 先把**整个文件**复制到可写层（copy-up），再修改副本。原文件留在镜像中，其他容器看到的仍是原文件。
     says:
       copied: 可写层中有 /etc/{gone} 原来的全部内容。
@@ -303,7 +303,7 @@ steps:
 
       真正的 Debian 镜像有几百 MB，节省的空间会更可观。
     says:
-      of-a-container: 你复制的是容器，副本中含有该容器自己的文件。请先删除副本，再复制镜像 aufstest1。
+      of-a-container: 你复制的是已有改动的容器，而不是镜像。请先删除副本，再复制镜像 aufstest1。
       image: 容器 fullcopy 是镜像 aufstest1 的副本。
       in-the-way: 目录 fullcopy 已存在，但它不是容器。请先删除该目录，`lxc-copy` 会自己创建。
       full: 容器 fullcopy 是完整的副本，大小与镜像相同。

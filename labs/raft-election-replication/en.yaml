@@ -45,7 +45,7 @@ steps:
     predict:
       leader:
         ask: Which node is the leader now?
-        against: The other nodes follow a different node.
+        against: The other nodes do not follow the node that you chose.
         because: All the other nodes report this node as their leader.
 
   candidacy:
@@ -115,7 +115,7 @@ steps:
         You cut the opposite direction, {follower:1} → {leader}, so {follower:1} still receives
         heartbeats.
       leads-no-more: >-
-        {leader} is no longer the leader, so it sends no heartbeats for {follower:1} to miss. Keep
+        {leader} is no longer the leader, so {follower:1} cannot miss its heartbeats. Keep
         all nodes running, and cut only one link.
       dead: You stopped a node. This step needs all nodes running, with only one link cut.
     predict:
@@ -189,8 +189,8 @@ steps:
       - How many votes can two nodes cast, and how many does a majority need?
       - A majority is counted over **all** five nodes, not only the running ones.
     debrief: |
-      A majority is counted over all five nodes. If only the reachable nodes counted, a network
-      split in two would have two leaders.
+      A majority is counted over all five nodes. If only the reachable nodes counted, each side of a
+      split network could elect its own leader.
 
       Two nodes can never collect three votes, so they keep starting elections, and a client gets an
       error instead of a false OK. **Raft prefers no answer to a wrong answer.**
@@ -268,7 +268,7 @@ steps:
     do:
       - Make the timer of {follower:1} expire.
       - Do the same for {follower:2}, in the same term.
-      - Deliver the oldest message. Repeat until one candidate has both votes.
+      - Deliver the oldest message. Repeat until one candidate has the other two nodes' votes.
       - Let time run.
     hints:
       - A node votes for the candidate whose request arrives first.
@@ -294,7 +294,8 @@ steps:
         Each candidate got one other vote, so neither can win. Deliver both requests of one
         candidate before those of its rival.
       still-frozen: >-
-        Time is still frozen. Once one candidate has both votes, resume time with `lab thaw`.
+        Time is still frozen. Once one candidate has the other two nodes' votes, resume time with
+        `lab thaw`.
     predict:
       role:
         ask: >-
@@ -400,7 +401,7 @@ steps:
           all: all five nodes
           majority: a majority
           slowest: the slowest node
-        against: If the leader waited for that, one slow node could stall the whole cluster.
+        against: With that rule, one slow node could stall the whole cluster.
         because: >-
           Once a majority has the entry, it is committed and acknowledged. One slow node therefore
           does not slow down the cluster.

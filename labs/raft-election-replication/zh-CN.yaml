@@ -30,7 +30,7 @@ steps:
     predict:
       leader:
         ask: 现在哪个节点是 leader？
-        against: 其他节点跟随的不是这个节点。
+        against: 其他节点跟随的不是你选的节点。
         because: 其他节点都承认它是 leader。
 
   candidacy:
@@ -211,7 +211,7 @@ steps:
     do:
       - 让 {follower:1} 的计时器超时。
       - 让 {follower:2} 的计时器也在这个 term 超时。
-      - 投递最早的一条消息。重复执行，直到一个 candidate 得到两票。
+      - 投递最早的一条消息。重复执行，直到某个 candidate 得到另外两个节点的选票。
       - 恢复时间。
     hints:
       - 谁的请求先到，节点就把票投给谁。
@@ -227,7 +227,7 @@ steps:
       by-hand-saw: 时间冻结期间，还没有 candidate 得到另外两票。
       no-rival: 当选者在该 term 没有对手，或者它得到选票之前时间就恢复了。应当保持时间冻结，让两个计时器超时，再投递其中一个 candidate 的请求。
       one-each: 两个 candidate 各得到一张其他节点的选票，谁也无法当选。应当先投递同一个 candidate 的两条请求，再投递对手的。
-      still-frozen: 时间仍然冻结。等一个 candidate 得到两票后，用 `lab thaw` 恢复时间。
+      still-frozen: 时间仍然冻结。等某个 candidate 得到另外两个节点的选票后，用 `lab thaw` 恢复时间。
     predict:
       role:
         ask: candidate 收到同一 term 的 leader 发来的 AppendEntries 后，会是什么角色？
@@ -319,7 +319,7 @@ steps:
     do:
       - 杀掉该 follower 的进程。
       - 在它停机期间写入。
-      - 用原来的磁盘重新启动它。
+      - 重新启动它，磁盘上的数据保持不变。
     hints:
       - 四个节点仍然构成多数，写入可以继续。
       - 顺序很重要：先杀掉，再写入，最后启动。
@@ -331,12 +331,12 @@ steps:
       下一个实验讨论网络分区与安全性。
     says:
       caught-up: 一个节点停机期间错过了写入，重启后补上了该条目。
-      caught-up-saw: 还没有节点错过写入后又追上。
+      caught-up-saw: 还没有节点在错过写入后补齐日志。
       caught-up-look: '`lab log {follower:1}` 显示该 follower 的日志。顺序是：杀掉、写入、启动。'
       written-before: 写入时所有节点都在运行，没有节点错过条目。请先杀掉一个 follower，再写入，最后启动它。
       too-few: 剩下的节点太少，无法提交。多数至少需要五个节点中的三个。
       killed-the-leader: 你杀掉的是 leader，其他节点要先选出新的 leader。之后请向仍在运行的节点写入。
-      still-down: '{saw:who} 仍未启动，无法追上日志。'
+      still-down: '{saw:who} 仍未启动，无法补齐日志。'
       only-paused: 你只是暂停了 {follower:1}。它的进程和内存都还在，这不算崩溃。
     predict:
       answered:

@@ -38,8 +38,8 @@ steps:
     says:
       two: Two nodes consider themselves the leader, in different terms.
       heard-of-it: >-
-        {leader} is no longer a leader: it restarted, or it heard of the new leader over an open
-        link. Cut all the links with a single command.
+        {leader} is no longer a leader: it restarted, or it heard of the new leader over a link that
+        was not cut yet. Cut all the links with a single command.
       other-sides: >-
         {leader} can still reach at least two other nodes, so it either keeps its majority or hears
         of the new leader. Leave at most one follower on its side.
@@ -94,8 +94,7 @@ steps:
       commits: A write to {leader} is committed.
       commits-saw: '{leader} has not committed a write yet.'
       healed-already: >-
-        There are no longer two leaders to compare: the network was repaired, or one of them is
-        down.
+        There are no longer two leaders to compare: the network was repaired, or one leader is down.
     predict:
       answered:
         ask: Will a client that writes to the old leader get an OK?
@@ -217,7 +216,7 @@ steps:
     do:
       - Make the timer of {follower:1} expire.
       - Deliver the oldest message. Repeat until there is a leader.
-      - Compare COMMIT and LAST. Every running node has the entry, but is it committed?
+      - Compare the columns COMMIT and LAST. Every running node has the entry, but is it committed?
       - Let time run, and watch when COMMIT advances.
     hints:
       - A new leader starts by appending an empty entry of its own term.
@@ -262,5 +261,5 @@ steps:
           old-entry: the old entry reaches a majority
           own-entry: an entry of the new term reaches a majority
           all: the old entry reaches all five nodes
-        against: Copies of an entry from an earlier term are not counted.
+        against: A leader does not commit an entry from an earlier term by counting its copies.
         because: Committing an entry of the leader's own term also commits every earlier entry.

@@ -101,7 +101,7 @@ steps:
       overwritten: '{leader:2} 删除冲突的条目，并复制新 leader 的条目。'
       overwritten-saw: '{leader:2} 还没有删除任何条目。'
       overwritten-look: '`lab log {leader:2}` 显示原 leader 的日志。'
-      killed-it: 你杀掉了 {leader:2}。它必须在运行才能退位。
+      killed-it: 你杀掉了 {leader:2}。它必须保持运行，才能观察到它退位。
       one-way: 只恢复了一个方向，两个 leader 仍然无法通信。
     predict:
       stays:
@@ -140,7 +140,7 @@ steps:
       refused: candidate 的日志缺少已提交的条目，投票请求被拒绝。
       refused-saw: 还没有 candidate 因日志落后而被拒绝。
       held-the-leader: 你扣留的是 leader {leader} 的消息，所有节点都收不到它的心跳了。请改为扣留一个 follower 的消息。
-      too-early: '{saw:who} 在计时器超时之前就追上了日志，所以没有请求投票。请重新扣留它的消息并写入，等它成为 candidate 后再放行。'
+      too-early: '{saw:who} 在计时器超时之前就补齐了日志，所以没有请求投票。请重新扣留它的消息并写入，等它成为 candidate 后再放行。'
       not-behind: 有 candidate 得到了选票，说明它的日志并不落后。应当在扣留消息期间写入，等它成为 candidate 后再放行。
     predict:
       vote:
@@ -155,7 +155,7 @@ steps:
           length: 日志的长度
           last-term: 最后一个条目的 term
           commit: commitIndex
-        against: 这一项要么不在 RequestVote 中，要么不是首先比较的。
+        against: 你选的这一项要么不在 RequestVote 中，要么不是首先比较的。
         because: 先比较最后一个条目的 term，相同时（本例就是如此）才比较长度。较长的日志里可能尽是原 leader 没能提交的条目。
 
   old-term:
@@ -171,11 +171,11 @@ steps:
       - 让时钟继续运行，观察 COMMIT 何时增加。
     hints:
       - 新 leader 上任后，首先追加一个属于自己 term 的空条目。
-      - 对于旧 term 的条目，只统计副本数是不够的。
+      - 旧 term 的条目即使已复制到多数节点，也不能仅凭这一点提交。
     debrief: |
       只有**当前 term** 的条目，leader 才能靠统计副本数来提交。这样的条目一旦提交，它之前的所有条目也随之提交。
 
-      论文的图 8 说明了原因：旧条目即使已在多数节点上，仍可能被覆盖，因为另一个节点的最后一个条目可能有更大的 term，从而当选。而新 leader 自己的条目到达多数节点之后，这样的对手就不可能当选了。
+      论文的图 8 说明了原因：旧条目即使已在多数节点上，仍可能被覆盖：如果另一个节点的最后一个条目 term 更大，该节点就可能当选，并覆盖旧条目。而新 leader 自己的条目到达多数节点之后，这样的对手就不可能当选了。
 
       至此你已验证了 Raft 的核心：选举、复制，以及投票和提交的规则。论文还讨论了快照和成员变更。
     says:

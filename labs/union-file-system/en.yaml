@@ -170,8 +170,8 @@ steps:
         You changed the original in Branch-2 directly. A read-only branch is only protected from
         writes **through the union**. Write to `MountPoint/{low}` instead.
       written-anew: >-
-        No copy-up took place. `>`, `sed -i`, editors and `rm` replace or delete the file, so its
-        old content is not needed. Clean up Branch-0, then append with `>>`.
+        No copy-up took place. `>`, `sed -i`, editors and `rm` replace or delete the file, so AUFS
+        does not need its old content. Clean up Branch-0, then append with `>>`.
     predict:
       when:
         ask: Which operation copies {low} to Branch-0?
@@ -278,7 +278,7 @@ steps:
     says:
       made-anew: >-
         You created a new {low}. It replaced the whiteout, but it also hides the original. Delete
-        the new file. That brings the whiteout back, which you can then remove.
+        the new file to bring the whiteout back, then remove the whiteout.
     predict:
       content:
         ask: What will MountPoint/{low} contain once the whiteout is removed?
@@ -305,8 +305,8 @@ steps:
         Two lower branches have a directory with this name. If they were merged as usual, the
         deleted files would reappear.
       - >-
-        The name exists again, so a whiteout cannot be used. Look for a marker inside the new
-        directory.
+        The directory exists again, so a whiteout with its name cannot be used. Look for a marker
+        inside the new directory.
     debrief: |
       After `rm -r`, Branch-0 has the whiteout `.wh.{dir}`. `mkdir` replaces the whiteout with a
       real directory that contains the marker `.wh..wh..opq`. The marker makes the directory
@@ -352,7 +352,7 @@ steps:
       mounted as `ro`.
     do:
       - See whether {low} is visible.
-      - Change the permission of the live mount.
+      - Change the branch's permission on the live mount.
       - List the union again.
     hints:
       - AUFS does not look for whiteouts in an `ro` branch.
@@ -364,7 +364,8 @@ steps:
       When a formerly writable layer is reused as a read-only one, like the middle layers of a
       Docker image, its deletions must still apply. That is what `ro+wh` is for.
 
-      `mod:` replaces the **whole** permission, so any attribute that you do not repeat is removed.
+      `mod:` replaces the **whole** permission, so an attribute such as `+wh` is removed unless you
+      repeat it.
     says:
       live: The permission was changed on the live mount.
       live-saw: The permission has not been changed on the live mount yet.
@@ -520,8 +521,8 @@ steps:
       by-room-saw: The file has not been created that way yet.
       by-room-look: '`rm /srv/pool/all/{new}; echo {n0} > /srv/pool/all/{new}`'
       made-before: >-
-        {new} was created earlier or directly on a disk, so `create=mfs` did not place it. Create it
-        again.
+        {new} was created before the policy was set, or directly on a disk, so `create=mfs` did not
+        place it. Create it again.
       one-writable: >-
         The union needs both disks as writable branches. Without `=rw`, only the first one is
         writable. Unmount, then mount again with `=rw` after each disk.
@@ -555,7 +556,7 @@ steps:
       **cannot** be written, such as a CD or a squashfs.
 
       The real AUFS returns stale content only for a file that was **replaced**, as by `sed -i`.
-      This version also returns stale content for a file that was overwritten in place.
+      Terrarium's union also returns stale content for a file that was overwritten in place.
     says:
       not-rr: Branch-2 is `ro`, so AUFS watches it too. Mount it with `=rr`.
       not-read-before: >-

@@ -78,7 +78,7 @@ steps:
       - Show the type of the file system that the container sees.
     hints:
       - LXC reads the configuration only when the container starts.
-      - The first field is the **volume's** mount point on the host, not the path of a brick.
+      - The line's first field is the **volume's** mount point on the host, not the path of a brick.
     debrief: |
       The container's writes take the usual path: VFS → FUSE → the client process on the host → all
       three bricks. The container sees only a directory, and knows nothing about servers or
@@ -145,8 +145,8 @@ steps:
         A brick is an ordinary directory on one server. Which process would replicate a file that is
         written there?
       - >-
-        The volume records only the writes that **it** failed to replicate. Did this write go
-        through the volume?
+        The volume records a missed write only if that write went **through the volume**. Did this
+        write go through it?
     debrief: |
       This mistake is dangerous because everything appears to work. Reads and writes succeed, and
       nothing shows that there is only **one** copy. Even `heal info` reports 0, because the write
@@ -212,8 +212,8 @@ steps:
       lacks `/dev/fuse` (add `lxc.mount.entry = /dev/fuse dev/fuse none bind,create=file 0 0`).
 
       With a bind mount, many containers share one client and need neither a network nor
-      `/dev/fuse`. With its own mount, a container does not depend on the host's mounts and is
-      easier to move.
+      `/dev/fuse`. A container that mounts the volume itself does not depend on the host's mounts
+      and is easier to move.
     says:
       inside: In the container, /srv is the volume (fuse.glusterfs).
       inside-saw: The volume is not mounted there, or the container is not running.
@@ -379,8 +379,8 @@ steps:
       again-saw: The container cannot read the file.
       again-look: '`lxc-attach -n web -- cat /shared/{note}`'
       unmounted-before: >-
-        You unmounted /mnt/gv0 on the host. The container keeps its mount, so the client is still
-        running. This step is about a client that **crashes**.
+        You unmounted /mnt/gv0 on the host. The container still has its bind mount, so the client is
+        still running. This step is about a client that **crashes**.
       own-client-dead: >-
         You killed the container's **own** client, which serves /srv. This step kills the client on
         the host. Mount /srv again first.

@@ -5,7 +5,8 @@
 const PACKAGED_PROFILE: &str = include_str!("../../assets/packaging/apparmor-profile");
 const PACKAGED_PATH: &str = "/usr/bin/terrarium";
 
-/// Returns the profile's name, which differs for each binary so that their profiles can coexist.
+/// Returns the profile's name. Each binary gets a different name, so that the profiles of several
+/// binaries can be loaded at the same time.
 fn name(executable: &str) -> String {
     if executable == PACKAGED_PATH {
         return "terrarium".into();

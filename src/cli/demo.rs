@@ -44,7 +44,7 @@ pub(super) struct Args {
 
 pub fn main(args: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium demo", args);
-    // Accept a moment file without `--from`.
+    // If the only argument is a file, treat it as a moment file, as if `--from` had been given.
     let sent =
         args.lab.first().map(PathBuf::from).filter(|file| args.lab.len() == 1 && file.is_file());
     if let Some(file) = args.from.as_ref().or(sent.as_ref()) {
@@ -61,8 +61,8 @@ fn start(args: &Args) -> Result<Infallible, (String, u8)> {
     let lectures =
         || world_folder::of_lectures().unwrap_or_default().into_iter().filter(Place::is_running);
     if args.notes {
-        // When a lecture moves to another lab, the earlier lab's world keeps running, so use the
-        // newest world.
+        // When the presenter moves on to another lab, the earlier lab's world keeps running. The
+        // lab being presented is therefore the one with the newest world.
         let runs = || {
             let world = lectures().max_by_key(Place::last_opened)?;
             course.labs.iter().find(|lab| world_of(&lab.id) == world.name)

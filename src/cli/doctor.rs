@@ -97,8 +97,8 @@ fn executable() -> String {
     own_exe().unwrap_or_else(|_| "terrarium".into()).display().to_string()
 }
 
-/// Lazily checks each thing that a world requires. Each check depends on the earlier ones, so the
-/// first fatal finding is the cause of any later failure.
+/// Returns an iterator that checks the requirements of a world one at a time. Each check depends on
+/// the earlier ones, so the first fatal finding is the cause of any later failure.
 fn requirements() -> impl Iterator<Item = Finding> {
     [kernel, folder].into_iter().map(|check| check()).chain(probe::PROBES.iter().map(probed))
 }
@@ -134,7 +134,8 @@ fn passed(name: &'static str, detail: String) -> Finding {
     Finding { name, mark: PASSED, detail, remarks: Vec::new() }
 }
 
-/// Returns a finding with the messages `doctor-cause-WHY` and `doctor-fix-WHY`.
+/// Returns a finding with the messages `doctor-cause-WHY` and `doctor-fix-WHY`, where WHY is the
+/// `why` argument.
 fn failed(name: &'static str, mark: char, detail: String, why: &str, reason: &str) -> Finding {
     let cause = texts().with(&format!("doctor-cause-{why}"), &[("reason", reason.into())]);
     let command = apparmor::install_command(&executable());

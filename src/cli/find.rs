@@ -16,7 +16,8 @@ pub fn find_step<'a>(lab: &'a Lab, said: &str) -> Result<&'a Step, String> {
     find("step", said, &lab.steps, texts(), |step| (step.id.clone(), step.title.clone()))
 }
 
-/// Returns the only item that matches. `what` (`lab` or `step`) selects the error message.
+/// Returns the matching item, or an error unless exactly one item matches. The `what` argument
+/// (`lab` or `step`) selects the error message.
 fn find<'a, T>(
     what: &str,
     said: &str,

@@ -99,7 +99,8 @@ fn run(args: &Args, texts: &Texts) -> Result<String, Failure> {
         true => Syllabus::of_file(Path::new(&args.course))?,
         false => Syllabus::of_environment()?,
     };
-    // If one of the course's labs could not be loaded, the grades would be different.
+    // Refuse to grade if one of the course's labs could not be loaded, because the grades would be
+    // wrong without that lab.
     if !syllabus.known.broken.is_empty() {
         return Err(Failure::verbatim(syllabus.known.broken.join("\n"), INVALID_LAB));
     }
@@ -116,7 +117,8 @@ fn run(args: &Args, texts: &Texts) -> Result<String, Failure> {
     if args.gradescope && grades.len() != 1 {
         return Err(usage(Message::new("grade-one")));
     }
-    // With a wrong course key, no student's personal values match, so honest work would be flagged.
+    // If the course key is wrong, no student's personal values match the key, and all honest work
+    // would be flagged.
     if none_joined(&grades) {
         return Err(usage(Message::new("grade-key").with("key", key)));
     }

@@ -38,7 +38,8 @@ pub fn main(args: &[OsString]) -> ExitCode {
 
 fn write(args: &Args) -> Result<(), String> {
     let socket = match std::env::var("TERRARIUM_WORLD") {
-        // The file would not be visible outside the lab's world.
+        // Refuse to run inside a lab's world, because a file written there would not be visible on
+        // the host.
         Ok(world) if world.starts_with("lab-") => return Err(told("moment-inside", &[])),
         _ if is_inside() => wire::socket_path(),
         _ => {

@@ -148,8 +148,8 @@ fn test(args: &TestArgs) -> Result<ExitCode, ExitCode> {
     Ok(results.finish())
 }
 
-/// Runs the startup stage to learn the node's message format (its dialect), and then replaces this
-/// process with the screen.
+/// Runs the first test stage (start-up) to learn the node's message format, which is called its
+/// dialect. Then replaces this process with the screen.
 fn watch(node: &NodeArgs) -> Result<ExitCode, ExitCode> {
     if is_inside() {
         return Err(fail("raft watch", &Message::new("inside-already"), 2));

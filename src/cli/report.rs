@@ -1,4 +1,4 @@
-//! `terrarium report`, and in submodules `submit`, `explain` and `course`.
+//! `terrarium report`. The submodules implement the commands `submit`, `explain` and `course`.
 //!
 //! The report is a pure function of the submission ([`crate::report`]). These commands supply the
 //! files, the clock and the editor.

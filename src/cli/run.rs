@@ -22,7 +22,7 @@ use crate::tools::output::texts;
 use crate::world::command::Command as Ask;
 use crate::world::raft::Node;
 
-/// The working folder of a world that shares none with the host.
+/// The working folder of a world that shares no folder with the host.
 const PRIVATE_FOLDER: &str = "/root";
 
 /// Open a new world and run a command or a shell in it.
@@ -84,7 +84,8 @@ fn run(args: &Args) -> Result<u8> {
     let spec = launch::Spec { place: place.clone(), seed, work, see };
     let opened = launch::open(&spec).map_err(doctor::explain);
     let ran = opened.and_then(|opened| {
-        // overlayfs creates this folder only if the file system can store the layer.
+        // overlayfs creates this folder only if the host's file system can store an upper layer. If
+        // the folder is missing, warn the user.
         if !passing && !place.disk().join("layers/etc/work/work").exists() {
             eprintln!(
                 "{}",

@@ -42,7 +42,7 @@ pub(super) struct Args {
 
 pub fn main(words: &[OsString]) -> ExitCode {
     let args: Args = super::parse("terrarium screen", words);
-    // `--demo` without a value means that any world will do, so open the playground.
+    // `--demo` without a value names no lab, so open the playground.
     let playground = args.playground || args.demo == Some(None);
     let lab = args.demo.flatten();
     // Before `terrarium demo` existed, `--demo` took the folder of a journal.

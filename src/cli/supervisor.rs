@@ -51,8 +51,8 @@ pub fn world_of(lab: &str) -> String {
     if watched_node(lab).is_some() { OWN_NODE_WORLD.into() } else { format!("lab-{lab}") }
 }
 
-/// Returns the student's Raft node if `terrarium raft watch` is running it instead of the
-/// playground.
+/// Returns the settings for running the student's own Raft node, if `terrarium raft watch` has put
+/// that node in the place of the playground.
 fn watched_node(lab: &str) -> Option<Setup> {
     Setup::of_environment().filter(|_| lab == crate::tui::playground::ID)
 }
@@ -186,9 +186,9 @@ impl Supervisor {
         Ok(entrance)
     }
 
-    /// Opens a world. Only Raft labs have a fallback, because they need nothing but IP addresses:
-    /// their nodes run directly on the host if a probe shows that the kernel refuses namespaces and
-    /// the user passed `--loopback`.
+    /// Opens a world. If the kernel refuses namespaces (as shown by a probe) and the user passed
+    /// `--loopback`, the nodes of a Raft lab run directly on the host instead. Other labs have no
+    /// such fallback, because they need more than IP addresses.
     fn open_world(&self, lab: &str, spec: &launch::Spec) -> Result<(launch::Opened, Entrance)> {
         let (opened, socket) = (launch::open(spec), spec.place.socket());
         // Fail here if the executable has been deleted, because the probes below need it.

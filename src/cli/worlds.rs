@@ -45,7 +45,7 @@ pub fn main(args: &[OsString]) -> ExitCode {
     }
 }
 
-/// Applies `act` to each world, continuing after a failure.
+/// Calls the `act` callback for each world, and continues after a failure.
 fn each(names: &[String], act: impl Fn(&Place) -> Result<()>) -> ExitCode {
     let failed = |name: &String| {
         Some(fail("worlds", &Place::of(name).and_then(|place| act(&place)).err()?, 1))
@@ -72,8 +72,8 @@ fn stop(place: &Place) -> Result<()> {
     Ok(())
 }
 
-/// Returns the process that opened the world, which is the parent of the guard. The guard is found
-/// as the session leader of the keeper's parent.
+/// Returns the process that opened the world. That process is the parent of the world's guard
+/// process, and the guard is the leader of the session that the keeper's parent belongs to.
 fn opener(keeper: Pid) -> Option<Pid> {
     let parent = |pid: Pid| {
         let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;

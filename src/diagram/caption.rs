@@ -67,7 +67,8 @@ pub fn draw_caption(
             .fill(Rect { height: 1 + ASKED, ..area }, canvas.theme.on(Paint::Text, Paint::Ground));
     }
     let (inset, above, below) = if padded { (2, 1, 1) } else { (1, 0, 0) };
-    // The caption would reveal the answer to the audience's question.
+    // Hide the caption while the audience is being asked a question, because the caption would
+    // reveal the answer.
     let asks = presenting && !scene.past && scene.guidance.asks_audience;
     let sentences =
         if asks { Sentences::default() } else { headline::decided(scene).unwrap_or(sentences) };
@@ -75,13 +76,13 @@ pub fn draw_caption(
     let (x, y, space) = (area.x + inset, area.y + above, area.width.saturating_sub(2 * inset));
     let mut from = x;
     if scene.rewound && scene.placement.is_main {
-        // Count back from the last event, as the timeline does.
+        // Measure "N seconds ago" from the last event, as the timeline does.
         let last = scene.history.events().next_back().map_or(scene.now, |event| event.at);
         let seconds = last.saturating_sub(scene.now) / 1_000_000;
         let ago = scene.texts.with("seconds-ago", &[("n", seconds.into())]);
         from = canvas.put(x, y, &format!(" {ago} "), scene.on(Paint::Ink, Paint::Bright)) + 1;
     }
-    // If only one part fits, prefer the second, which is more specific.
+    // If only one of the headline's two parts fits, show the second part, which is more specific.
     let left = usize::from((x + space).saturating_sub(from));
     if !head.is_empty() && (columns(&head) + columns(&rest) < left || columns(&rest) > left) {
         from = canvas.put(from, y, &head, scene.of(Paint::Bright)) + gap(&head);
@@ -96,9 +97,9 @@ pub fn draw_caption(
         }
     }
     let mut asked = scene.guidance.audience_lines.clone();
-    // Keep the reason directly below the headline.
+    // Keep the explanation (the `why` text) directly below the headline.
     let at = if asks || why.is_empty() || asked.len() != 1 { asked.len() } else { 0 };
-    // A padded pane has room for a second row of the reason.
+    // A pane that is tall enough for padding has room for a second row of the explanation.
     let mut why_rows = wrap(&scene.span(dim, why.clone()).into(), space.into());
     if !padded || why_rows.len() > 2 {
         why_rows = vec![scene.span(dim, clip(&why, space.into())).into()];

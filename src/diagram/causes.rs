@@ -26,9 +26,10 @@ fn active_faults<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
         .collect()
 }
 
-/// Returns the commands that caused the faults in effect at `event`, the earliest first. For a
-/// storage event, returns this step's `lab` commands and the step's shell commands on the same file
-/// as the event.
+/// Returns the commands that caused the faults in effect at `event`, the earliest first.
+///
+/// For a storage event, returns two kinds of commands from the same step instead: all `lab`
+/// commands, and the shell commands that mention the event's file.
 pub fn breaks<'a>(scene: &Scene<'a>, event: &'a Event) -> Vec<&'a Event> {
     let (step, _) = scene.step_start;
     let about = match &event.what {
@@ -97,7 +98,8 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
             );
         }
     }
-    // Drop the messages from the chain, because the events that they caused already describe them.
+    // Drop the message events from the chain, because the description of each event already
+    // mentions the message that caused it.
     chain.retain(|event| match &event.what {
         What::Raft(RaftEvent::Votes { from }) => from.len() > 1,
         _ => event.seq == seq || is_story(event),
@@ -106,9 +108,9 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
     chain
 }
 
-/// Returns the commands after the event `first` that affected the majority. These are the commands
-/// behind the faults in effect when the majority was lost, and each later command until the
-/// majority was restored.
+/// Returns the commands that explain why the cluster had no majority at some time after the event
+/// `first`. These are the commands that caused the faults in effect when the majority was lost, and
+/// every later command until the majority was restored.
 fn majority<'a>(scene: &Scene<'a>, first: &'a Event, until: u64) -> Vec<&'a Event> {
     let Some(mut then) = scene.history.at(first.seq) else { return Vec::new() };
     let (mut acts, mut lacks) = (Vec::new(), false);
@@ -174,8 +176,8 @@ fn overwritten<'a>(scene: &Scene<'a>, event: &Event) -> Vec<&'a Event> {
         .collect()
 }
 
-/// The receiver of `message` learned a term or an entry in the event `heard`. Returns the event in
-/// which the sender learned the same term or entry.
+/// Traces a term or an entry back by one hop. Given the event `heard`, in which a node learned the
+/// term or entry from `message`, returns the event in which the message's sender learned it.
 fn learned_by_sender<'a>(scene: &Scene<'a>, heard: &Event, message: &Message) -> Option<&'a Event> {
     use RaftEvent::{Appended, State};
     let knew = |other: &&Event| match (&heard.what, &other.what) {
@@ -190,8 +192,9 @@ fn learned_by_sender<'a>(scene: &Scene<'a>, heard: &Event, message: &Message) ->
     before(scene, heard).filter(|other| other.who == message.from).filter(knew).last()
 }
 
-/// Returns the commands that unblocked the path from `cause` to `effect`: thawing the clock,
-/// resuming either node, healing the link, or delivering the message by hand.
+/// Returns the commands that allowed the event `cause` to lead to the event `effect`. Such a
+/// command thaws the clock, resumes one of the two nodes, heals their link, or delivers the message
+/// by hand.
 fn unblocking_commands<'a>(
     scene: &Scene<'a>,
     (cause, effect): (&Event, &Event),
@@ -234,9 +237,12 @@ fn before<'a>(scene: &Scene<'a>, event: &Event) -> impl Iterator<Item = &'a Even
     earlier.take_while(|other| !other.what.renews())
 }
 
-/// Infers a cause that no process could record. The cause of an election timeout is the first fault
-/// that silenced the leader or, if there was no such fault, the end of its leadership. The cause of
-/// a request or a file change is the running shell command that mentions the request or file.
+/// Infers a cause that no process could record:
+///
+/// * An election timeout was caused by the first fault that silenced the leader. If there was no
+///   such fault, it was caused by the end of that node's leadership.
+/// * A client request or a file change was caused by the running shell command that mentions the
+///   request or file.
 fn inferred_cause<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> {
     let named = match &event.what {
         What::Raft(RaftEvent::State { role: Role::Candidate, .. }) => {
@@ -260,8 +266,8 @@ fn inferred_cause<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> 
                 before(scene, event).find(|other| other.who == *leader && Some(other.at) == until)
             };
             let silent = || active_faults(scene, event).into_iter().filter(silences);
-            // Blame a link that still lets some messages through only if there is no better
-            // explanation.
+            // A slow or lossy link still lets some messages through, so blame such a link only if
+            // there is no better explanation.
             let passes = |other: &&Event| match &other.what {
                 What::Link(Link::Rule { rule, .. }) => !rule.cut && !rule.held && rule.loss < 100,
                 _ => false,
@@ -293,9 +299,9 @@ fn inferred_cause<'a>(scene: &Scene<'a>, event: &'a Event) -> Option<&'a Event> 
     ran.max_by_key(|line| line.began())
 }
 
-/// Returns the cause recorded in `event`. This is the latest earlier event that has the recorded id
-/// or that sent a message with that id. Ids can repeat, because a restarted process numbers its
-/// events from 1 again.
+/// Returns the event that `event` names as its cause. The cause is given as the id of an event or
+/// of a message; for a message, the result is the event that sent it. The latest match before
+/// `event` is used, because a restarted process numbers its events from 1 again and ids can repeat.
 fn recorded<'a>(scene: &Scene<'a>, event: &Event) -> Option<&'a Event> {
     let id = event.cause.as_ref()?;
     let sends =

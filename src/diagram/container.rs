@@ -103,8 +103,8 @@ fn one(
     container: &Container,
 ) -> Rect {
     let theme = canvas.theme;
-    // If the writable branch is another container's root, the files in that branch do not belong to
-    // this container.
+    // If the writable branch is another container's root, do not count the files in that branch as
+    // written by this container.
     let other = container.wrote.as_ref().and_then(|(branch, ..)| {
         let others = scene.world.container.containers.keys().filter(|other| *other != id);
         others

@@ -138,7 +138,8 @@ fn raw(what: &What) -> String {
         .replace([':', ','], " ")
 }
 
-/// Describes how a process ended. The reason is unknown if the keeper did not start the process.
+/// Describes how a process ended. The keeper knows the reason only for processes that it started
+/// itself.
 pub fn ended(say: &Say<'_>, how: &str) -> String {
     match how.rsplit_once(' ') {
         Some(("exited with", code)) => say("ev-exited", &[("code", code)]),
@@ -163,7 +164,7 @@ fn volume(say: &Say<'_>, event: &VolumeEvent) -> Option<(Paint, String)> {
     })
 }
 
-/// Describes the rule of a link.
+/// Describes the faults that are set on a link.
 pub fn rule(say: &Say<'_>, rule: &LinkRule) -> String {
     let mut words = Vec::new();
     if rule.cut {

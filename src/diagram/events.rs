@@ -11,7 +11,8 @@ use crate::world::event::{Link, Process};
 use crate::world::raft::{Era, Node};
 use crate::world::{Event, EventId, Name, What, World};
 
-/// How long the "why" page prefers a refusal to later events, in microseconds.
+/// For this many microseconds after a refusal, the "why" page explains the refusal rather than
+/// later events.
 const FRESH: u64 = 20_000_000;
 
 /// Returns whether an event is worth listing. Elections, log entries, faults and commands are
@@ -61,8 +62,8 @@ pub fn decides(world: &World, event: &Event) -> bool {
         What::Raft(State { role: Role::Follower, voted_for, why, .. }) => {
             why == "found_leader" && voted_for.as_ref() == Some(&event.who)
         }
-        // The no-op of a new term also commits older entries. That is a key moment only if no node
-        // already knew that those entries were committed.
+        // Committing a new leader's no-op also commits the older entries. Count that as a key
+        // moment only if no node already knew that those entries were committed.
         What::Raft(Committed { index }) => world.raft.nodes.get(&event.who).is_some_and(|node| {
             let is_new = |entry: &EntryView| {
                 let knows = |(name, other): (&Name, &Node)| {
@@ -98,9 +99,9 @@ pub fn refuses(event: &Event) -> bool {
     }
 }
 
-/// Returns what an event stops or resumes, with true for a stop and false for a resumption. The
-/// target is `[process, ""]` for a process, `[from, to]` for a link, or `["", ""]` for the clock. A
-/// slow or lossy link counts as stopped.
+/// Returns the target that an event stops or resumes, and a flag that is true if the event stops
+/// it. The target is `[process, ""]` for a process, `[from, to]` for a link, or `["", ""]` for the
+/// clock. A slow or lossy link counts as stopped.
 pub(super) fn stops(event: &Event) -> Option<([&str; 2], bool)> {
     match &event.what {
         What::Process(Process::Recipe(_)) => None,
@@ -122,8 +123,8 @@ pub(super) fn stops(event: &Event) -> Option<([&str; 2], bool)> {
 pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> {
     let about = |event: &&Event| is_story(event) && chosen.is_none_or(|name| event.who == *name);
     let story = || world.recent.iter().rev().take_while(|event| !event.what.renews()).filter(about);
-    // If the user has since stopped or disconnected a node, assume that they are asking about that
-    // fault.
+    // If the user stopped or disconnected a node after the refusal, assume that they are asking
+    // about that fault and not about the refusal.
     let breaks = |event: &Event| {
         stops(event).is_some_and(|([who, _], _)| world.raft.nodes.contains_key(who))
     };
@@ -141,8 +142,8 @@ pub fn matter<'a>(world: &'a World, chosen: Option<&Name>) -> Option<&'a Event> 
     refusal.or_else(|| story().find(is_big)).or_else(|| story().next())
 }
 
-/// Returns the diagram that shows what the user touched in `event`. Returns `None` for background
-/// activity, such as an election or a self-heal.
+/// Returns the diagram that shows the node, file or container that the user acted on in `event`.
+/// Returns `None` for background activity, such as an election or a self-heal.
 pub fn subject(world: &World, event: &Event) -> Option<Picture> {
     match &event.what {
         What::Raft(RaftEvent::Asked { .. }) => Some(Picture::Cluster),

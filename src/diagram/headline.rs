@@ -14,8 +14,7 @@ use crate::world::event::LinkRule;
 use crate::world::raft::Node;
 use crate::world::{Event, Name, What, World};
 
-/// How long the `lab` command that is equivalent to a key press stays on the screen, in
-/// microseconds.
+/// After the user presses a key, the equivalent `lab` command is shown for this many microseconds.
 const DONE: u64 = 6_000_000;
 
 /// The caption of a diagram.
@@ -30,8 +29,9 @@ pub struct Sentences {
 
 type Args<'a> = &'a [(&'a str, FluentValue<'a>)];
 
-/// Returns the caption for the current state. If the caption has no reason to show, it explains how
-/// to deliver a held message instead, unless the guide suggests another command.
+/// Returns the caption for the current state. If the caption's explanation is empty and a message
+/// is held, the explanation says how to deliver that message, unless the guide suggests a different
+/// command.
 pub fn sentences(scene: &Scene<'_>) -> Sentences {
     let (said, world) = (now(scene), scene.world);
     let mut held = world
@@ -126,8 +126,7 @@ fn now(scene: &Scene<'_>) -> Sentences {
     }
 }
 
-/// Returns the `lab` command that is equivalent to the user's last action, if that action was a
-/// recent key press.
+/// If the user's last action was a recent key press, returns the equivalent `lab` command.
 pub fn done<'a>(scene: &Scene<'a>) -> Option<&'a str> {
     let last = scene.world.recent.iter().rev().find(|event| event.what.is_act());
     match &last.filter(|event| scene.now < event.at + DONE && scene.interactive)?.what {
@@ -153,7 +152,7 @@ pub fn verdict(scene: &Scene<'_>, event: &Event) -> Option<String> {
 
 fn describe_outcome(texts: &Texts, world: &World, event: &Event) -> Option<String> {
     let node = world.raft.nodes.get(&event.who);
-    // `about` is the entry or the other node that the sentence names.
+    // The variable `about` is the log entry or the second node that the sentence mentions.
     let (id, about) = match &event.what {
         What::Raft(RaftEvent::State { role: Role::Leader, .. }) => {
             ("decided-leader", String::new())
@@ -275,7 +274,8 @@ fn single_leader(scene: &Scene<'_>, name: &str, leader: &Node) -> Sentences {
         )
     });
     let unreached: Vec<&str> = unreached.map(String::as_str).collect();
-    // Compare the real logs: a follower that has not acknowledged yet is not behind.
+    // Compare the nodes' actual logs instead of matchIndex, because a follower that has an entry
+    // but has not acknowledged it yet is not behind.
     let newest = |node: &Node| node.entry(leader.last()).map_or(0, |entry| entry.term);
     let behind = others().find(|peer| newest(&world.raft.nodes[*peer]) != newest(leader));
     let held = world.links.flying.iter().any(|f| f.held || world.frozen);

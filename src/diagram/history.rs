@@ -17,7 +17,8 @@ use super::recent_traffic::Pulse;
 /// The minimum number of events in a segment, and the number of segments kept.
 const SEGMENT_EVENTS: usize = 500;
 const SEGMENTS: usize = 40;
-/// Key moments of the same kind form one series if they occur within this many microseconds.
+/// Key moments of the same kind are grouped into one series if they occur within this many
+/// microseconds of each other.
 const SERIES: u64 = 3_000_000;
 /// How long the caption describes a key moment, in microseconds.
 const DECIDED: u64 = 1_000_000;
@@ -138,9 +139,9 @@ impl Past {
             .any(|event| event.what.renews())
     }
 
-    /// Records an event that has been applied to `world`. Returns whether it is a key moment and
-    /// the first of its series. While a step is being prepared, only the election of a leader is a
-    /// key moment.
+    /// Records an event that has been applied to `world`. Returns true if the event is a key moment
+    /// that starts a new series. While a step is being prepared, only the election of a leader
+    /// counts as a key moment.
     pub fn see(&mut self, world: &World, event: Arc<Event>, preparing: bool) -> bool {
         let Some((_, events)) = self.segments.back_mut() else { return false };
         let mut turns = decides(world, &event)
@@ -163,8 +164,8 @@ impl Past {
         self.segments.iter().flat_map(|(_, events)| events).map(|event| &**event)
     }
 
-    /// Returns the moment of the next or previous event that satisfies `wanted`. The search starts
-    /// at event `from`, or at the present if `from` is `None`.
+    /// Returns the moment of the next or previous event for which the predicate `wanted` returns
+    /// true. The search starts at event number `from`, or at the present if `from` is `None`.
     pub fn step(
         &self,
         from: Option<u64>,

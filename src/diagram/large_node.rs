@@ -1,5 +1,6 @@
-//! A node box for presentation mode. The name is drawn in large pixels, with the role and term
-//! beside it. Each pixel is two cells, so every terminal can display it.
+//! A node box for presentation mode. The name is drawn in large block letters, with the role and
+//! term beside it. Each pixel of a letter is two whole terminal cells, so no special font is
+//! needed.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -43,7 +44,8 @@ pub fn draw(
     let role = if face.light == Some(Light::Top) { first } else { ground };
     canvas.fit(x, y, space, &face.role, role.add_modifier(bold));
     canvas.fit(x, y + 1, space, &term, ground.add_modifier(bold));
-    // Only the votes, the log and the timer are readable from a distance.
+    // Draw only the votes, the log and the timer, because the other rows cannot be read from a
+    // distance.
     let seen = face.parts.iter().filter(|part| !matches!(part, Part::Words(..)));
     for (part, y) in seen.zip(y + 3..) {
         node_box::part(

@@ -17,7 +17,7 @@ use super::theme::Paint;
 use super::width::columns;
 use crate::world::event::LinkRule;
 
-/// The fraction of the path at which the line of a cut link ends.
+/// The line of a cut link is drawn only up to this fraction of its path.
 const GAP: f64 = 0.65;
 
 /// A label that is drawn over the dots.
@@ -56,8 +56,8 @@ impl Traffic<'_> {
         Some(Way::new(place(from)?, place(to)?, &others, ground.area))
     }
 
-    /// Draws the paths from each leader to the other nodes. At full speed the paths are solid,
-    /// because heartbeats pass continuously.
+    /// Draws the paths from each leader to the other nodes. At full speed the paths are solid
+    /// lines, because heartbeats are sent too often to draw individually.
     fn leaders(&self, canvas: &mut Canvas<'_>) {
         let world = self.scene.world;
         let leads =
@@ -101,8 +101,8 @@ impl Traffic<'_> {
         }
     }
 
-    /// Draws one label per link and direction, for the newest message that is not a heartbeat. A
-    /// reply replaces its request.
+    /// Draws one label per link and direction, for the newest message that is not a heartbeat. The
+    /// label of a reply replaces the label of its request.
     fn messages(&mut self, canvas: &mut Canvas<'_>) {
         let (world, scene) = (self.scene.world, self.scene);
         let (held, moving): (Vec<_>, Vec<_>) = self
@@ -157,9 +157,10 @@ impl Traffic<'_> {
         }
     }
 
-    /// Draws a held message next to its recipient, with the id that `lab deliver` takes. `flight`
-    /// is the oldest of the `count` messages on its link, so it is delivered first. The message is
-    /// highlighted if the guide's next command delivers it.
+    /// Draws a held message next to its recipient, with the id that `lab deliver` takes. The
+    /// `flight` argument is the oldest held message on its link, which is delivered first, and
+    /// `count` is the number of messages held on that link. The message is highlighted if the
+    /// guide's next command delivers it.
     fn waits(&mut self, flight: &Flight, count: usize) {
         let (scene, to) = (self.scene, &flight.message.to);
         let recipient = |ground: &Ground| {
@@ -179,7 +180,8 @@ impl Traffic<'_> {
             (Paint::Text, Paint::Raised)
         };
         let more = if count > 1 { format!("+{} ", count - 1) } else { String::new() };
-        // An audience cannot read ids, so label only the next message.
+        // In presentation mode the audience cannot read the ids, so label only the message that
+        // will be delivered next.
         let text = match scene.presenting {
             false => format!(" {} {more}", flight.waits(&scene.texts)),
             true if is_next => format!(" ▮▮ {} ", flight.said.words(&scene.texts)),
@@ -231,8 +233,8 @@ impl Traffic<'_> {
         share
     }
 
-    /// Draws a message to another partition as a straight line to the edge of the sender's
-    /// partition.
+    /// Draws a message whose recipient is in another partition. Its path is a straight line that
+    /// ends at the edge of the sender's partition.
     fn draw_to_boundary(&self, canvas: &mut Canvas<'_>, from: &str, to: &str, paint: Paint) {
         let at = |name: &str| {
             let ground = self.grounds.iter().find(|g| g.plates.iter().any(|p| p.0 == name))?;

@@ -31,8 +31,9 @@ struct Row<'a> {
 pub struct Cell {
     /// The cell's width, which is the same in every box.
     pub width: usize,
-    /// The node's entry at that index: its label, its term, and whether it is committed (`true`) or
-    /// lost (`false`).
+    /// The node's entry at that index: its label, its term, and its status. The status is
+    /// `Some(true)` if the entry is committed, `Some(false)` if it will be overwritten, and `None`
+    /// if it is unconfirmed.
     pub entry: Option<(String, Term, Option<bool>)>,
 }
 
@@ -53,8 +54,8 @@ pub fn newest(world: &World, name: &str, node: &Node) -> Vec<Cell> {
     (last.saturating_sub(NEWEST) + 1..=last).filter_map(place).collect()
 }
 
-/// Returns `Some(true)` if a node knows that its entry is committed. Returns `Some(false)` if the
-/// entry is lost and the node is reachable from the leader that will replace the entry.
+/// Returns `Some(true)` if a node knows that its entry is committed. Returns `Some(false)` if a
+/// leader will overwrite the entry and can currently reach the node.
 fn known(world: &World, name: &str, node: &Node, entry: &EntryView) -> Option<bool> {
     let wins = |leader: &Node| leader.term > entry.term;
     let hears = || {
@@ -154,7 +155,8 @@ fn explain(canvas: &mut Canvas<'_>, area: Rect, term: Term, texts: &Texts) {
     }
 }
 
-/// Returns about `most` rows for the newest indexes, in ascending order.
+/// Returns the rows for the newest indexes, in ascending order. The `most` argument is an
+/// approximate limit on the number of rows.
 fn last_rows(world: &World, most: usize) -> Vec<Row<'_>> {
     let mut rows: Vec<Row<'_>> = Vec::new();
     for index in (1..=last(world)).rev() {

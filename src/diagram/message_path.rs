@@ -29,7 +29,8 @@ impl Way {
         let way = |bow: f64| curve(from, to, bow).into_iter().filter(free).collect::<Vec<Dot>>();
         let hits =
             |p: &&Dot| !covers(ground, **p, 0.0) || others.iter().any(|r| covers(*r, **p, 0.0));
-        // Adjacent boxes may leave no space for a label, so prefer a curve there too.
+        // The straight path between adjacent boxes may be too short for a label. In that case,
+        // prefer a curved path even if nothing is in the way.
         let narrow = |points: &[Dot]| {
             points
                 .first()
@@ -55,9 +56,10 @@ impl Way {
         &self.points[..self.index(share).min(self.points.len())]
     }
 
-    /// Places a label of `width` columns near the fraction `share` of the path. Returns the label's
-    /// area and the fraction at which it was actually placed. The label avoids both boxes and the
-    /// areas in `taken`, moving up or down if necessary.
+    /// Places a label that is `width` columns wide on the path. The `share` argument is the
+    /// preferred position, as a fraction of the path. The label is moved up or down if necessary,
+    /// so that it covers neither box and none of the areas in `taken`. Returns the label's area and
+    /// the fraction at which it was actually placed.
     pub fn pill(&self, share: f64, width: u16, taken: &[Rect]) -> Option<(Rect, f64)> {
         let place = |i: usize, row: i16| {
             let (x, y) = self.points[i];
@@ -90,7 +92,8 @@ impl Way {
     }
 }
 
-/// Returns a curve between the centres of two boxes, offset to the right and bent by `bow` dots.
+/// Returns a curve between the centres of two boxes, offset to the right. The `bow` argument is how
+/// far the curve bends, in dots.
 fn curve(from: Rect, to: Rect, bow: f64) -> Vec<Dot> {
     let middle = |r: Rect| (f64::from(r.x * 2 + r.width), f64::from(r.y * 4 + r.height * 2));
     let ((ax, ay), (bx, by)) = (middle(from), middle(to));

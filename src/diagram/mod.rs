@@ -4,14 +4,16 @@
 //! these diagrams, so nothing here knows about keys, pane layout or the shell. A diagram is a
 //! function of a [`Scene`] and keeps no state between frames.
 //!
-//! All diagrams follow the same conventions. Colour means Raft term (or branch, or replica set).
-//! Bright means settled and dim means unsettled. Nodes that can reach each other share a background.
+//! All diagrams follow the same conventions. Each Raft term, union branch or replica set has its
+//! own colour. A bright cell shows something definite, such as a committed entry or an up-to-date
+//! copy, and a dim cell shows something unconfirmed or stale. Nodes that can reach each other share
+//! a background.
 //!
 //! * [`cluster`] draws Raft, in this order: backgrounds ([`partition`]), message paths and labels
-//!   ([`links`]), node boxes ([`node`]). [`headline`] composes the sentences above it.
+//!   ([`links`]), node boxes ([`node`]). [`headline`] composes the caption above the diagram.
 //! * [`union`], [`volume`], [`request`] and [`container`] draw storage.
 //! * [`history`] rebuilds earlier states. [`recent_traffic`] remembers recent messages and computes
-//!   when the next cell changes.
+//!   when the diagram must next be redrawn.
 //! * [`events`] classifies events, [`describe`] puts them into words, and [`causes`] explains them.
 //! * [`theme`], [`width`] and [`wrap`] handle colours and text layout.
 

@@ -70,13 +70,14 @@ pub fn beside(area: Rect, count: usize) -> impl Iterator<Item = Rect> {
     })
 }
 
-/// Returns how many names do not fit in a table of `rows` rows. If any do not fit, the last row is
-/// needed to show their number.
+/// Returns how many names do not fit in a table with this number of rows. If some names do not fit,
+/// the last row says how many are omitted, so that row cannot hold a name either.
 pub fn surplus(names: usize, rows: usize) -> usize {
     if names > rows { names + 1 - rows.clamp(1, names) } else { 0 }
 }
 
-/// Returns the height of the header and its padding. A short table keeps most rows for the names.
+/// Returns the height of the header and its padding. In a short table the header gets only one row,
+/// to leave more rows for the names.
 fn above(area: Rect) -> u16 {
     if area.height > 12 { 3 } else { 1 }
 }

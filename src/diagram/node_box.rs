@@ -9,20 +9,20 @@ use super::theme::{Paint, Theme};
 use super::width::{clip, columns, left};
 use crate::raft::Term;
 
-/// The inner width of the narrowest box. Logs are limited to this width, so that all boxes show the
-/// same indexes.
+/// The inner width of the narrowest box. The log row of every box is limited to this width, so that
+/// all boxes show the same log indexes.
 const NARROW: u16 = 18;
 
 /// The highlighted part of a box.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Light {
-    /// None: a follower.
+    /// Nothing is highlighted. Used for a follower.
     Dark,
-    /// The first row: a candidate.
+    /// The first row is highlighted. Used for a candidate.
     Top,
-    /// The whole box: a leader.
+    /// The whole box is highlighted. Used for a leader.
     Whole,
-    /// No colour: a paused node.
+    /// The box has no colour. Used for a paused node.
     Grey,
 }
 
@@ -132,8 +132,8 @@ fn bar(canvas: &mut Canvas<'_>, (x, y): (u16, u16), space: u16, share: f64, term
     canvas.put(x, y, &stand.repeat(rest), theme.on(Paint::Soft(term), Paint::Mid(term)));
 }
 
-/// Draws one slot for each member of a majority, containing a name or `?`. The slots shrink if
-/// there are many.
+/// Draws one slot for each node that is needed for a majority. A slot contains the name of a node
+/// that has been counted, or `?`. The slots shrink if there are many.
 fn places(
     canvas: &mut Canvas<'_>,
     (mut x, y): (u16, u16),

@@ -11,7 +11,8 @@ use super::scene::Scene;
 use super::theme::Paint;
 use super::{message, node_box, node_state};
 
-/// The width of a node's name, role and term. `FIRST` is the width of the part that follows them.
+/// `HEAD` is the combined width of a node's name, role and term. `FIRST` is the width of the column
+/// that follows them.
 const HEAD: u16 = 21;
 const FIRST: u16 = 19;
 

@@ -111,7 +111,8 @@ pub fn face(scene: &Scene<'_>, name: &str, node: &Node, with_log: bool) -> Face 
         }
         Role::Candidate => {
             let votes = Part::Places(texts.get("plate-votes"), node.votes.clone(), majority(world));
-            // A candidate with a stale log loses because of that log, so the log matters more than the timer.
+            // A candidate with a stale log may be refused votes because of that log, so show the
+            // log instead of the timer.
             let position = |node: &Node| (node.last_term(), node.last());
             let is_stale = world.raft.nodes.values().any(|other| position(other) > position(node));
             let parts =

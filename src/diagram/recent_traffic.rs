@@ -1,9 +1,10 @@
 //! Recent messages and clock pauses, which the current state of the world does not contain.
 //!
-//! The world forgets a message on arrival, which at full speed takes under a millisecond. To stay
-//! visible, the message rests at the end of its path until it has been shown for [`SEEN`]. A lost
-//! message leaves a mark for the same time. A timer's bar is interpolated from wall time between
-//! reports, and stops while the world is frozen.
+//! The world's state drops a message when it arrives, which at full speed takes under a
+//! millisecond. So that the user can see the message, it is drawn at the end of its path until it
+//! has been visible for the duration [`SEEN`]. A lost message leaves a mark for the same time.
+//! Between a node's reports, its timer bar advances with wall time, except while the world is
+//! frozen.
 //!
 //! At full speed, heartbeats are too frequent to be informative and are omitted
 //! ([`World::is_fast`]).
@@ -20,7 +21,7 @@ use crate::world::{Event, Name, World};
 pub const SEEN: u64 = 900_000;
 /// The minimum time between two frames, in microseconds.
 pub const FRAME: u64 = 66_000;
-/// The number of steps in which a message moves along its path. The next constant is the interval
+/// `STEPS` is the number of steps in which a message moves along its path. `BARS` is the interval
 /// at which all timer bars advance together, in microseconds.
 const STEPS: u64 = 16;
 const BARS: u64 = 500_000;
@@ -110,8 +111,8 @@ impl Pulse {
                 }
             }
             What::Opened { .. } => *self = Self::default(),
-            // At full speed the sender reports deliveries itself, so the deliveries of a dead
-            // process's messages will never be reported.
+            // At full speed, the sender of a message reports its delivery. This sender has exited,
+            // so the deliveries of its messages will never be reported.
             What::Process(Process::Ended { .. }) if self.fast => {
                 self.flights.retain(|f| f.held || f.ended.is_some() || f.message.from != event.who);
             }
@@ -274,7 +275,8 @@ mod tests {
         pulse.spots(&slow(), now).first().map(|s| s.1)
     }
 
-    /// A message moves for its real flight time, rests until it has been seen, and then disappears.
+    /// A message moves for its real flight time, stays at the end of its path until it has been
+    /// visible long enough, and then disappears.
     #[test]
     fn a_message_can_be_followed() {
         let mut pulse = Pulse::default();
@@ -297,7 +299,8 @@ mod tests {
         assert_eq!(only(&pulse, 1001 * SEEN), None);
     }
 
-    /// If a killed node's messages were kept, a later freeze would show them as held.
+    /// The messages of a killed node are dropped. If they were kept, a later freeze would show them
+    /// as held.
     #[test]
     fn messages_of_a_killed_node_are_dropped_at_full_speed() {
         let (mut pulse, mut world) = (Pulse::default(), World::default());

@@ -24,10 +24,11 @@ const LAYERS: [(&str, u64); 6] =
 /// The width of a layer's name and the width of its description.
 const NAME: u16 = 14;
 const DOES: u16 = 29;
-/// A request that took more than this many microseconds is assumed to have been followed in slow
+/// If a request took more than this many microseconds, assume that the user watched it in slow
 /// motion.
 const LONG: u64 = 2_000_000;
-/// How long a request is shown, and how long a followed request is shown, in microseconds.
+/// How long a request stays on the screen, in microseconds. `FOLLOWED_FOR` applies instead if the
+/// user watched the request in slow motion.
 const SHOWN_FOR: u64 = 6_000_000;
 const FOLLOWED_FOR: u64 = 20_000_000;
 
@@ -43,7 +44,8 @@ fn last<'a>(scene: &Scene<'a>) -> Vec<&'a Step> {
     requests.into_iter().rev().map(of).find(|steps| subject(steps).is_some()).unwrap_or_default()
 }
 
-/// Returns whether the user is following a request, because time is or was slowed down.
+/// Returns whether the user is watching a request in slow motion. This is assumed if the world is
+/// slowed down or frozen, or if the request took unusually long.
 pub fn is_followed(scene: &Scene<'_>) -> bool {
     let steps = last(scene);
     let (Some(first), Some(last)) = (steps.first(), steps.last()) else { return false };

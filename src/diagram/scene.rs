@@ -20,8 +20,8 @@ pub struct Scene<'a> {
     pub theme: Theme,
     /// The earlier moment that is displayed, if any.
     pub moment: Option<&'a Moment>,
-    /// Whether the user chose the displayed moment. This is false when the diagram slows down by
-    /// itself.
+    /// Whether the user rewound to the displayed moment. This is false when the diagram lags behind
+    /// only because it is showing a key moment in slow motion.
     pub past: bool,
     /// Whether the user has rewound and can return to the present. A replayed file has no present.
     pub rewound: bool,
@@ -31,7 +31,8 @@ pub struct Scene<'a> {
     pub interactive: bool,
     /// The selected Raft node.
     pub selected: Option<&'a str>,
-    /// The sequence number and time of the last event before the user took control in this step.
+    /// The sequence number and time of the last event of this step's setup, after which the user
+    /// took control.
     pub step_start: (u64, u64),
     pub guidance: Guidance,
     pub placement: Placement,

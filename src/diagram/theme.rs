@@ -1,9 +1,9 @@
-//! Colours. Hue means Raft term and brightness means certainty. The only other colours are green
-//! for yes and red for no.
+//! Colours. The hue shows the Raft term, and the brightness shows how certain something is: a
+//! committed entry is bright, for example. The only other colours are green for yes and red for no.
 //!
-//! A [`Paint`] is the meaning of a colour. The [`Theme`] maps it to 24-bit colour, 256 colours, 16
-//! colours or none. With 16 colours or none, only bright backgrounds are shown (in reverse video),
-//! so a diagram must never rely on a dark background alone ([`Theme::grounds`]).
+//! A [`Paint`] names what a colour is used for. The [`Theme`] maps it to 24-bit colour, 256
+//! colours, 16 colours or none. With 16 colours or none, only bright backgrounds are shown (in
+//! reverse video), so a diagram must never rely on a dark background alone ([`Theme::grounds`]).
 
 use ratatui::style::{Color, Modifier, Style};
 
@@ -39,11 +39,11 @@ pub enum Paint {
     Refused,
     /// The text of a refusal.
     Refusal,
-    /// The full colour of a term, for something that is settled.
+    /// The full colour of a term, for something definite such as a committed entry.
     Lit(Term),
     /// The remaining part of a timer bar.
     Half(Term),
-    /// Something unsettled, and the elapsed part of a timer bar.
+    /// Something unconfirmed, such as an uncommitted entry. Also the elapsed part of a timer bar.
     Mid(Term),
     /// The box of a follower.
     Dark(Term),
@@ -265,8 +265,8 @@ impl Theme {
         }
     }
 
-    /// Returns the style of text that is faded from the background `from` to `paint` by the
-    /// fraction `share`.
+    /// Returns the style of text that is fading in. Its colour is a blend of the background `from`
+    /// and the colour `paint`, and `share` is the fraction of `paint` in that blend.
     pub fn rise(self, from: Paint, paint: Paint, share: f64) -> Style {
         let colour = match (self.depth, paint) {
             (Depth::Full, _) => rgb(mix(self.bits(from), self.bits(paint), share)),

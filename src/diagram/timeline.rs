@@ -21,8 +21,8 @@ use crate::world::storage_era::{Storage, StorageEra};
 
 /// The minimum width of a period.
 const MIN_WIDTH: usize = 4;
-/// A grey period is drawn as lasting at most this many microseconds, because the world may have
-/// been closed for days.
+/// A period without a leader (drawn in grey) is treated as lasting at most this many microseconds,
+/// because the world may have been closed for days.
 const MINUTE: u64 = 60_000_000;
 
 /// A period: its labels from longest to shortest, its colour (a term), and its time range.
@@ -207,8 +207,8 @@ fn storage(world: &World, era: &StorageEra, end: u64, texts: &Texts) -> Span {
     Span { texts: words, term, time: era.from..end.max(era.from) }
 }
 
-/// Returns the heading of the timeline and the widths of the spans that fit after it. The heading
-/// is `title`, followed by the number of older spans that do not fit.
+/// Returns the heading of the timeline and the widths of the spans that fit after the heading. The
+/// heading is the `title` argument, followed by a count of the older spans that were omitted.
 fn fit(spans: &[Span], space: usize, title: &str, texts: &Texts) -> (String, Vec<usize>) {
     let heading = |hidden: usize| {
         let earlier = (hidden > 0).then(|| texts.with("timeline-earlier", &[("n", hidden.into())]));

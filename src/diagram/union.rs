@@ -56,7 +56,8 @@ pub fn layers(canvas: &mut Canvas<'_>, scene: &Scene<'_>, area: Rect, seen: Head
     let row = |name: &UnionName| {
         let shown =
             name.path.trim_start_matches('/').to_owned() + if name.folder { "/" } else { "" };
-        // The names may have been read before a branch was removed.
+        // The branch index can be out of range, because the names may have been read before a
+        // branch was removed.
         let seen = match name.given.first().and_then(|i| colours.get(*i)) {
             Some(colour) => Cell::Lit(*colour, shown),
             None => Cell::Dim(shown),

@@ -240,7 +240,7 @@ fn brick(
     let style =
         if down { theme.of(Paint::Dim) } else { theme.on(Paint::Soft(set), Paint::Dark(set)) };
     if down {
-        // Clear the top edge of the outline for the name.
+        // Draw the outline, then clear its top edge to make room for the name.
         node_box::ghost(canvas, at);
         canvas.settle();
         canvas.fill(

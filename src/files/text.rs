@@ -56,8 +56,8 @@ pub(crate) fn decode(bytes: &[u8]) -> Option<Decoded> {
     Some(Decoded { text, assumed })
 }
 
-/// Recognises UTF-16 without a byte order mark. In UTF-16, the NUL bytes of ASCII characters are
-/// either all at even offsets or all at odd offsets.
+/// Recognises UTF-16 without a byte order mark. In UTF-16, each ASCII character has one NUL byte,
+/// and these NUL bytes are either all at even offsets or all at odd offsets.
 fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
     if !bytes.len().is_multiple_of(2) || !bytes.contains(&0) {
         return None;
@@ -83,8 +83,9 @@ fn guess(bytes: &[u8]) -> &'static Encoding {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
     let detected = detector.guess(None, Utf8Detection::Deny);
-    // The detector often mistakes a two-character Chinese name for another script. Such a name is
-    // a run of non-ASCII bytes, whereas accented letters are separated by ASCII.
+    // The encoding detector often mistakes a two-character Chinese name for another script.
+    // Recognise such a name by its four consecutive non-ASCII bytes. In Windows-1252 text, accented
+    // letters usually have ASCII letters between them.
     let has_run = bytes.windows(4).any(|run| run.iter().all(|byte| !byte.is_ascii()));
     if detected == GBK || has_run { GB18030 } else { WINDOWS_1252 }
 }

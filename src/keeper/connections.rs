@@ -1,4 +1,6 @@
-//! The keeper's socket. Roles report events and answer questions; clients send commands and watch.
+//! The keeper's socket, which serves two kinds of peers. *Roles* are the processes of the world
+//! (nodes, bricks, mounts and so on); they report events and answer the keeper's questions.
+//! *Clients* (the screen and `lab`) send commands and watch events.
 
 use std::collections::HashMap;
 use std::io;
@@ -132,8 +134,9 @@ impl Keeper {
     async fn serve_role(self: &Rc<Self>, name: &str, pid: i32, from: &mut Frames) {
         while let Some(message) = next(from).await {
             match message {
-                // Another process has taken the name, for example when a union was mounted again
-                // while the old mount was still in use.
+                // Ignore this connection if another process has since registered under the same
+                // name. That happens when a union is mounted again while the old mount is still in
+                // use.
                 _ if !self.is_role(name, pid) => {}
                 ToKeeper::Event(event) => self.take(*event),
                 ToKeeper::Answer { id, result } => {
@@ -165,8 +168,9 @@ impl Keeper {
         }
     }
 
-    /// Handles one client message. Returns the task if it is a node request, which may take a long
-    /// time and must be aborted when the client disconnects.
+    /// Handles one client message. If the message is a request to a Raft node, returns the task
+    /// that serves it. That task may take a long time and must be aborted when the client
+    /// disconnects.
     fn serve_client(
         self: &Rc<Self>,
         message: ToKeeper,

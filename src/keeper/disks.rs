@@ -19,8 +19,8 @@ const PAUSE: Duration = Duration::from_millis(150);
 /// The time between scans while nothing happens. The time is longer after a slow scan, so that idle
 /// scanning uses less than 0.5% of a CPU.
 const IDLE: Duration = Duration::from_secs(1);
-/// How long to wait for the scan of one place. A place that takes longer, such as a paused mount,
-/// is skipped until its scan has finished.
+/// How long to wait for the scan of one brick, union or other place. If the scan takes longer, as
+/// it does on a paused mount, later rounds skip that place until the scan has finished.
 const SCAN_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// The scans that are still blocked.

@@ -21,7 +21,8 @@ use crate::world::{Event, EventId, Journal, What, World, journal};
 const QUEUE: usize = 8192;
 /// How long an event may stay in the journal's write buffer.
 const FLUSH: Duration = Duration::from_millis(10);
-/// How long a durable event (see `What::is_lasting`) may stay in the page cache.
+/// The longest time before an event that must survive a crash (see `What::is_lasting`) is synced to
+/// disk.
 const SYNC: Duration = Duration::from_millis(100);
 
 /// The world's state, its journal and its watchers.
@@ -193,8 +194,8 @@ impl Keeper {
         look(&self.record.borrow().world)
     }
 
-    /// Waits until the predicate `reached` returns true, for no longer than `at_most`. Returns
-    /// false on timeout.
+    /// Waits until the predicate `reached` returns true. Returns false if the timeout `at_most`
+    /// expires first.
     pub(super) async fn until(
         &self,
         at_most: Duration,

@@ -55,7 +55,7 @@ pub struct Switch {
 struct Held {
     packet: Packet,
     lane: mpsc::Sender<Packet>,
-    /// True if only the freeze holds the message, so that a thaw releases it.
+    /// True if the message is held only because the world is frozen, so that thawing releases it.
     by_freeze: bool,
 }
 
@@ -181,8 +181,8 @@ impl Keeper {
         self.report_of(&message.to, Some(message.id.clone()), What::Link(dropped));
     }
 
-    /// Waits until a message is due. Returns `None` if it was held or its link was cut in the
-    /// meantime.
+    /// Waits until a message is due. Returns `None` if, during the wait, the message was held or
+    /// its link was cut.
     async fn when_due(
         self: &Rc<Self>,
         packet: Packet,
@@ -210,8 +210,8 @@ impl Keeper {
         (!cut).then_some(packet)
     }
 
-    /// Writes out the messages on the lane to the destination. Connects to that machine when
-    /// there is a message to deliver.
+    /// Sends the messages of the forward lane, which leads from the connecting machine to the
+    /// destination. Connects to the destination when there is a message to deliver.
     async fn write_forward(
         self: Rc<Self>,
         call: Call,
@@ -232,7 +232,8 @@ impl Keeper {
         }
     }
 
-    /// Writes out the messages on the lane back to the caller.
+    /// Sends the messages of the return lane, which leads from the destination back to the
+    /// connecting machine.
     async fn write_back(
         self: Rc<Self>,
         lane: mpsc::WeakSender<Packet>,
@@ -285,8 +286,9 @@ impl Keeper {
         self.release(|keeper, held| !held.by_freeze && !keeper.rule_of(&held.packet.message).held);
     }
 
-    /// Expands a set of links into pairs of machines. The candidates are the links between all
-    /// known or named machines, and any link that has a rule.
+    /// Expands a set of links such as `all` into (from, to) pairs. The pairs are chosen from the
+    /// links that already have a rule, and from all links between machines that the world knows or
+    /// that the set names.
     fn links_in(&self, links: &Links) -> BTreeSet<(Name, Name)> {
         self.see(|world| {
             let machines =

@@ -1,12 +1,13 @@
 //! Restores a world after it was closed in any way, including `kill -9` and a power failure.
 //!
 //! There is no separate list of processes to start. Replaying the journal yields the [`World`] as
-//! it was when it closed, or as it should have become if it closed during an earlier restore. A
-//! process that had been killed stays dead.
+//! it was when it closed. If the world closed in the middle of an earlier restore, replaying yields
+//! the state that the earlier restore was trying to reach. A process that had been killed stays
+//! dead.
 //!
-//! Each process reports its command line ([`Recipe`]) when it connects, and is restarted with it on
-//! the same server. Dependencies start first (see `STAGES`). Mounts and containers start last, in
-//! their original order.
+//! Each process reports its command line ([`Recipe`]) when it connects, and is restarted with that
+//! command line on the same server. Dependencies start first (see `STAGES`). Mounts and containers
+//! start last, in their original order.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -82,7 +83,8 @@ impl Keeper {
         self.report(None, What::Returned { lost });
     }
 
-    /// Records the arguments of all nodes, so that dead ones can be started later too.
+    /// Records the command-line arguments of all nodes, including dead ones, so that the user can
+    /// start those later.
     fn learn_nodes(&self) {
         let count = self.see(|world| world.raft.nodes.len());
         let names: Vec<Name> = (1..=count).map(|i| format!("n{i}")).collect();

@@ -1,12 +1,12 @@
 //! Sends each role its settings: the clock, the level of reporting, and the route of its messages.
 //!
 //! `Keeper::wanted` computes a role's settings from the current state of the world, and
-//! `Keeper::retune` sends the difference from what the role last received. Newly connected roles
-//! are handled in the same way.
+//! `Keeper::retune` sends the settings that differ from those that the role last received. Newly
+//! connected roles are handled in the same way.
 //!
 //! A link goes through the switch only while it has a rule or while time is slowed or frozen, so
-//! that messages can be shown and stopped in flight. Watchers do not affect the route, because
-//! roles report the messages that they send directly.
+//! that messages can be shown and stopped in flight. Watching the world does not require the
+//! switch, because a role that sends a message directly to its peer reports that message itself.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -57,9 +57,9 @@ impl Keeper {
         .await;
     }
 
-    /// Sends one setting. A role acknowledges an [`Ask::Route`] only after its peer has read
-    /// everything sent on the old route, so this function does not wait for the acknowledgement if
-    /// the peer is stopped.
+    /// Sends one setting to a role. A role acknowledges an [`Ask::Route`] only after its peer has
+    /// read everything sent on the old route. A stopped peer reads nothing, so in that case this
+    /// function does not wait for the acknowledgement.
     async fn send_setting(&self, name: &str, ask: Ask) {
         let peer = if let Ask::Route { to, .. } = &ask { self.role_pid(to).ok() } else { None };
         let answer = self.ask(name, ask);

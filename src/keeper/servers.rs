@@ -22,7 +22,7 @@ use crate::world::event::Recipe;
 use crate::world::world_state::Process;
 use crate::world::{Name, World};
 
-/// The roles that the user starts on top of the servers' own services.
+/// The kinds of process that the user starts on a server, as opposed to the server's own services.
 pub(super) const USER_ROLES: &[&str] = &["mount", "client", "container"];
 /// How long a step of the boot may take, such as mounting a volume from fstab.
 const BOOT_STEP_TIMEOUT: Duration = Duration::from_secs(30);
@@ -51,10 +51,12 @@ pub(super) fn is_server(name: &str) -> bool {
 }
 
 impl Keeper {
-    /// Expands names into processes. A server's name stands for everything that runs on the server,
-    /// as in a power failure. The exception is the server that has the user's shell, whose mounts
-    /// and containers are left out. Processes that have already exited are also left out, unless
-    /// all the processes have exited.
+    /// Expands names into processes. A server's name stands for every process on that server, so
+    /// that killing a server simulates a power failure. On the server that runs the user's shell,
+    /// the mounts and containers are left out.
+    ///
+    /// Processes that have already exited are left out too, unless that would leave the result
+    /// empty.
     pub(super) fn all_of(&self, names: &[Name]) -> Vec<Name> {
         let stays = |p: &Process| {
             p.machine == machines::HOME_MACHINE && USER_ROLES.contains(&p.role.as_str())
@@ -123,8 +125,9 @@ impl Keeper {
     /// Kills the remaining processes of a server after its holder (the process that holds its
     /// namespaces) has exited. Does nothing if `name` is not a server.
     ///
-    /// If a command killed the holder, the roles are not killed here, because the command kills
-    /// each of them itself and is recorded as the cause.
+    /// If a command killed the holder, this function skips the processes that are connected to the
+    /// keeper. The command kills each of those processes itself, so that it is recorded as the
+    /// cause of their exit.
     pub(super) fn power_off(&self, name: &str, by_command: bool) {
         let mut servers = self.servers.borrow_mut();
         let Some((namespace, _file)) = servers.running.remove(name) else { return };

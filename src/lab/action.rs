@@ -51,8 +51,8 @@ pub enum Action {
     Try(Vec<Action>),
     /// Repeats actions until a check passes.
     Repeat(Vec<Action>, Check, Duration),
-    /// The right answers, by question id. The loader moves these answers into the questions, so
-    /// performing this action does nothing.
+    /// The right answers, by question id. The loader copies these answers into the step's
+    /// questions, so there is nothing left to do when the action runs.
     Answer(BTreeMap<String, String>),
 }
 
@@ -230,8 +230,8 @@ pub fn order(context: &Context, command: Command) -> Result<(), String> {
     context.ask(command).map(drop).map_err(|why| format!("`{shown}`: {why}"))
 }
 
-/// How long to retry a selector that matches no node. The events caused by the previous action can
-/// arrive slightly later.
+/// How long to retry a selector that matches no node. Retrying is needed because the events caused
+/// by the previous action can arrive with a short delay.
 const SELECTOR_RETRY: Duration = Duration::from_secs(5);
 
 /// Parses the line and resolves its selectors.
@@ -248,8 +248,9 @@ fn command(context: &Context, line: &str) -> Result<Command, String> {
     }
 }
 
-/// Performs actions in order. After `calm` or `settle`, `was:` selectors and `seen` checks refer to
-/// the cluster from that point on.
+/// Performs actions in order. The actions `calm` and `settle` count as a new start of the step:
+/// afterwards, `was:` selectors use the roles at that point, and `seen` checks consider only later
+/// events.
 pub fn act_all(actions: &[Action], context: &Context) -> Result<(), String> {
     let mut context = context.now();
     for action in actions {
@@ -314,7 +315,8 @@ pub fn wait(context: &Context, check: &Check, within: Duration) -> Result<(), St
     }
 }
 
-/// How long the cluster may take to agree on a leader, even at classroom speed.
+/// How long to wait for the cluster to agree on a leader. This is long enough even if the clocks
+/// are slowed down for a student.
 const CALM: Duration = Duration::from_secs(90);
 
 /// Replaces the cluster. The election runs at full speed so that the student need not wait.

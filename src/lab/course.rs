@@ -119,7 +119,7 @@ pub struct Step {
     pub says: BTreeMap<String, Text>,
     /// The points that it is worth.
     pub points: u32,
-    /// Whether the diagram pauses briefly at key events, such as an election.
+    /// Whether the diagram slows down briefly at key events, such as an election.
     pub lingers: bool,
     /// If these checks already pass, the step starts without its setup.
     pub ready: Vec<Check>,
@@ -133,12 +133,14 @@ pub struct Step {
     pub checks: Vec<Check>,
     /// Known mistakes.
     pub mistakes: Vec<Mistake>,
-    /// Verbs of the `lab` command (`cut`, `hold`, `drop`, `pause`, `freeze`) that are not reported
-    /// as mistakes, even though the step's commands do not use them.
+    /// Fault-injection verbs of the `lab` command (`cut`, `hold`, `drop`, `pause`, `freeze`) that
+    /// the student may use in this step. Using such a verb is otherwise reported as a mistake,
+    /// unless the step's own commands use it.
     pub allow: Vec<String>,
     /// Whether the step depends on state that is lost when the world closes, such as a tmpfs.
     pub volatile: bool,
-    /// The solution of an older lab, which has actions under `solve` instead of commands.
+    /// The solution of a step in the first lab format, in which the `solve` key listed actions
+    /// instead of commands.
     pub solution: Vec<Action>,
 }
 
@@ -175,7 +177,8 @@ impl Course {
 }
 
 impl Step {
-    /// Returns true if the step allows this verb, or uses it in its setup or its commands.
+    /// Returns true if the step lists this `lab` verb under `allow`, or uses the verb in its setup
+    /// or its commands.
     pub fn does(&self, verb: &str) -> bool {
         let setup = self
             .setup

@@ -12,12 +12,13 @@ use crate::world::{Name, What, World};
 
 impl Step {
     /// Returns the message of the first known mistake that applies. If `at_once` is true, considers
-    /// only mistakes that are reported without waiting for a check. The values that the mistake's
-    /// condition observed are available as placeholders such as `{saw:who}`.
+    /// only the mistakes that are reported immediately, before the student asks for a check. The
+    /// message can use the values that the mistake's condition observed, through placeholders such
+    /// as `{saw:who}`.
     pub fn mistake(&self, context: &Context, at_once: bool) -> Option<Message> {
         let mistyped = self.mistyped(context);
-        // If an argument was mistyped, consider all mistakes, because the consequences of a typo
-        // are more informative than the typo itself.
+        // If the student mistyped an argument, consider all mistakes, because a message about the
+        // consequences of the typo is more useful than a message about the typo itself.
         let all = !at_once || mistyped.is_some();
         let made =
             self.mistakes.iter().filter(|mistake| mistake.at_once || all).find_map(|mistake| {
@@ -29,8 +30,9 @@ impl Step {
         made.or_else(|| self.general_mistakes(context, at_once).next())
     }
 
-    /// Returns the mistakes that can occur in any step, most serious first. For example, a student
-    /// who freezes the clocks would wait forever.
+    /// Returns the mistakes that the student has made among those that can occur in any step, most
+    /// serious first. One example is freezing the clocks, after which the student would wait
+    /// forever.
     fn general_mistakes(&self, context: &Context, at_once: bool) -> impl Iterator<Item = Message> {
         let is_stopped = context.world.frozen && !context.start.frozen && !self.does("freeze");
         let stopped = is_stopped.then(|| Message::new("clock.stopped"));
@@ -38,9 +40,9 @@ impl Step {
         [self.halted(context), stopped, gone, self.mistyped(context)].into_iter().flatten()
     }
 
-    /// Detects a change since the step began that would block even read-only commands: a paused
-    /// process, a broken link, or a stopped or removed volume or brick. A paused Raft node does not
-    /// count, because the cluster continues without it.
+    /// Detects a change since the step began that would block even read-only commands. These
+    /// changes are a paused process, a broken link, and a volume or brick that was stopped or
+    /// removed. A paused Raft node does not count, because the cluster continues without it.
     pub fn halted(&self, context: &Context) -> Option<Message> {
         let (then, now) = (&context.start, &context.world);
         let is_paused = |world: &World, name: &str| {
@@ -62,7 +64,8 @@ impl Step {
                     (volume.status == Status::Stopped).then_some(("process.stopped", name))
                 }
             });
-        // The listing of an existing brick always contains at least its root directory.
+        // An empty listing means that the brick was removed, because the listing of an existing
+        // brick contains at least its root directory.
         let bare = now
             .volume
             .files
@@ -73,8 +76,9 @@ impl Step {
         {
             return Some(Message::new(key).with("who", who));
         }
-        // A broken link is expected only if the step lists or allows the command that breaks it.
-        // The setup is ignored, because it may have healed the links that it broke.
+        // A broken link is a mistake unless the step lists or allows the command that breaks it.
+        // Commands in the setup do not count, because the setup may have broken a link and then
+        // healed it again.
         let is_allowed = |verb: &str| {
             self.allow.iter().any(|allowed| allowed == verb)
                 || self.lines.iter().any(|one| one.line.split(' ').any(|word| word == verb))
@@ -91,8 +95,9 @@ impl Step {
         broken.map(|rule| Message::new("link.halted").with("rule", rule))
     }
 
-    /// Detects that the last command differs from a listed one only in its arguments, while the
-    /// postcondition of the listed command is still false.
+    /// Detects a typo in the student's last command. A typo is reported if the command differs from
+    /// a listed command only in its arguments, and the listed command's postcondition is still
+    /// false.
     fn mistyped(&self, context: &Context) -> Option<Message> {
         let last = context.events.iter().rfind(|event| event.what.is_act())?;
         let What::Typed { line, status, .. } = &last.what else { return None };
@@ -107,7 +112,8 @@ impl Step {
         }
         let slip = |(at, one): (usize, &ToType)| Some((at, one.slip(line, *status == 0, context)?));
         let (at, (typed, meant)) = self.lines.iter().enumerate().find_map(slip)?;
-        // The postcondition of a later command can hold even though this command was never run.
+        // Check the postconditions of the later commands too. If one of them holds, the student has
+        // got past this command in another way, so the typo is not reported.
         let mut facts = self.lines[at..].iter().filter_map(|one| one.done.as_ref());
         let is_missing = facts.all(|done| !done.evaluate(context).passed);
         is_missing.then(|| Message::new("typed.other").with("typed", typed).with("meant", meant))
@@ -160,7 +166,8 @@ impl Step {
                     || one.role == "mount")
                 && !context.world.is_up(name)
         })?;
-        // While the clocks are frozen, no other node can be elected.
+        // If the clocks are frozen and the stopped node was the leader, no other node can be
+        // elected in its place.
         let led = context.start.frozen
             && context.start.raft.nodes.get(gone).is_some_and(|node| node.role == Role::Leader);
         let key = match one.role.as_str() {
@@ -186,7 +193,8 @@ impl Step {
             let at = name.strip_prefix("mount:")?;
             let mut words = one.recipe.iter().flat_map(|recipe| &recipe.words);
             let volume = words.find_map(|word| word.strip_prefix("--volfile-id=/"))?;
-            // A listed command that names the process is meant to kill it.
+            // If a listed command names the process, the step intends to kill that process, so its
+            // exit is not a mistake.
             let is_meant = is_named(name) || at_once && !is_named(at);
             let is_gone = !is_meant && !now.processes.get(name).is_some_and(Process::is_alive);
             let key = match now.volume.mounts.contains(&(at.into(), String::new())) {

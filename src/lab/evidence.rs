@@ -41,8 +41,8 @@ pub struct Page {
 }
 
 impl Page {
-    /// Builds the record of a passed step. `context` is the context of the checks, and `heard` has
-    /// the world's answers to their queries.
+    /// Builds the record of a passed step. The `context` argument is the context in which the
+    /// checks ran, and the `heard` argument holds the world's answers to the checks' queries.
     pub fn of(
         context: &Context,
         heard: Heard,
@@ -224,7 +224,7 @@ fn is_traffic(what: &What) -> bool {
     }
 }
 
-/// A stage that records the answers of the stage that it wraps.
+/// A `Stage` that forwards each query to another `Stage` and records the answer.
 pub struct Witness {
     stage: Arc<dyn Stage>,
     heard: Mutex<Heard>,
@@ -285,7 +285,7 @@ impl Stage for Witness {
     }
 }
 
-/// A stage that replays recorded answers and produces no new events.
+/// A `Stage` that replays recorded answers and produces no new events.
 struct Past {
     world: Arc<World>,
     events: Vec<Arc<Event>>,

@@ -16,7 +16,8 @@ use super::text::tr;
 use crate::world::client::{Client, Update};
 use crate::world::{Command, Event, UNSEEN, What, World};
 
-/// The number of events kept for checks. A step at classroom speed produces a few dozen a second.
+/// The number of events kept for checks. With the clocks slowed down for a student, a step produces
+/// a few dozen events per second.
 const KEEP: usize = 50_000;
 
 /// How long to wait for the keeper's first snapshot.

@@ -144,9 +144,9 @@ impl Lab {
         lint(&source, &id, &Arc::new(words(&source)?))
     }
 
-    /// Returns the version of the lab with this `edition` digest, for judging work that was done
-    /// with that version. An earlier version has no texts. Returns the current version if the
-    /// digest is unknown.
+    /// Returns the version of the lab whose digest is the `edition` argument, so that work can be
+    /// judged by the version that the student used. Earlier versions are loaded without their
+    /// texts. Returns the current version if the digest is unknown.
     pub fn at_edition(&self, edition: &str) -> &Self {
         let earlier = self.earlier.iter().find(|earlier| earlier.digest == edition);
         let parsed = earlier.filter(|_| edition != self.edition).and_then(|earlier| {
@@ -212,7 +212,8 @@ fn editions(source: &Source, id: &str) -> Result<Vec<Origin>, Bad> {
 
 /// Builds a lab without texts from its `lab.yaml`.
 fn behaviour(origin: &Origin, id: &str, words: &Arc<BTreeMap<String, Text>>) -> Result<Lab, Bad> {
-    // Only the first lab format lacks `do`, so most files need not be parsed twice.
+    // A file with a `do` key cannot be in the first lab format. Testing for that key saves parsing
+    // most files a second time to find out their format.
     let has_commands = origin.text.lines().any(|line| line.trim_start().starts_with("do:"));
     let lab = if !has_commands && legacy::has_action_solutions(&origin.parse()?) {
         assemble(origin, id, words, |step, solution| {
@@ -266,7 +267,8 @@ fn assemble<Solve: serde::de::DeserializeOwned>(
 }
 
 fn step<Solve>(file: StepFile<Solve>, add_solve: fn(&mut Step, Vec<Solve>)) -> Step {
-    // Questions are checked last, because the step's work may determine their answers.
+    // Put the checks of the questions last, because the right answers may be known only once the
+    // other checks pass.
     let asked = file
         .predict
         .iter()
@@ -323,7 +325,8 @@ pub fn lint(source: &Source, id: &str, words: &Arc<BTreeMap<String, Text>>) -> R
     {
         look(path, &|file| odd_hole(file, &all, nodes))?;
     }
-    // In `fix`, as in a message, `{saw:who}` is a value that the mistake's condition observed.
+    // The `fix` command, like a message, can use a placeholder such as `{saw:who}` for a value that
+    // the mistake's condition observed.
     let saw: Vec<_> = all.iter().map(|name| format!("saw:{name}")).collect();
     let own = own.iter().copied().chain(saw.iter().map(String::as_str)).collect();
     look(format!("{id}/lab.yaml"), &|file| {

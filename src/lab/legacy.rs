@@ -1,8 +1,9 @@
 //! Converts older lab files when they are loaded.
 //!
 //! * In the first lab format, `solve` was a list of actions that included the right answers.
-//! * Before `fix`, `restart` and `volatile` existed, the engine inferred them from the wording of
-//!   messages and commands. A lab that uses none of the three is converted in the same way.
+//! * Before the keys `fix`, `restart` and `volatile` existed, the engine inferred their values from
+//!   the wording of messages and commands. It still does so for a lab that uses none of these three
+//!   keys.
 
 use std::sync::Arc;
 
@@ -36,8 +37,9 @@ fn is_action(line: &str) -> bool {
     line == "calm" || sample.parse::<Command>().is_ok_and(|it| each_machine(it, &check).is_ok())
 }
 
-/// Uses the answers at the start of a step's solution as the expected answers of the step's
-/// questions. Answers later in the solution depend on the run, so they are read from the run.
+/// Copies the answers that are listed at the start of a step's solution into the step's questions,
+/// as their expected answers. Answers that are listed later in the solution are not copied, because
+/// they depend on the run and are read from it.
 pub(super) fn adopt_answers(step: &mut Step) {
     for action in &step.solution {
         let Action::Answer(answers) = action else { break };

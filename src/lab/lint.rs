@@ -29,7 +29,8 @@ const FILLED: &[&str] = &[
     "var",
 ];
 
-/// The verbs that are reported as mistakes unless a step uses or allows them.
+/// The `lab` verbs that count as a mistake when a student types them, unless the step uses or
+/// allows them.
 const ALLOWABLE: &[&str] = &["cut", "hold", "drop", "pause", "freeze"];
 
 /// An invalid word in a lab file.
@@ -89,13 +90,14 @@ pub fn odd_hole(file: &Value, names: &BTreeSet<&str>, nodes: usize) -> Option<Od
     Some(Odd::new("", &word, what).suggesting(names().chain(SELECTORS.split(", "))))
 }
 
-/// Returns the first machine, process or path in a `lab.yaml` that the lab does not have.
+/// Returns the first machine, process or path that a `lab.yaml` mentions but that will not exist in
+/// the lab's world.
 pub fn odd_name(file: &Value, nodes: usize) -> Option<Odd> {
     let leaves = leaves("", "", file);
     let done = leaves.iter().filter(|leaf| [COMMANDS, LINES].concat().contains(&leaf.key));
     let lab = Names { nodes, done: done.map(|leaf| leaf.text).collect::<Vec<_>>().join("\n") };
-    // The author chooses the keys under `vars`, and those under `answer` in an older lab's `solve`,
-    // so these keys have no special meaning.
+    // The keys under `vars` are names chosen by the lab's author, so they have no special meaning.
+    // The same is true of the keys under `answer` in the `solve` list of an older lab.
     let is_free =
         |leaf: &Leaf<'_>| leaf.above == "vars" || leaf.above == "answer" && leaf.key != "node";
     leaves.iter().filter(|leaf| !is_free(leaf)).find_map(|leaf| lab.odd(leaf))
@@ -196,7 +198,8 @@ pub fn holes(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Finds two steps with the same id, whose texts could not be distinguished.
+/// Finds two steps with the same id. Ids must be unique, because a step's texts are looked up by
+/// its id.
 pub fn twice(lab: &Lab) -> Option<Odd> {
     let ids = || lab.steps.iter().map(|step| &step.id);
     let (_, id) = ids().enumerate().find(|(i, id)| ids().take(*i).any(|other| other == *id))?;

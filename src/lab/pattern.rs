@@ -4,9 +4,9 @@
 //! It matches an event if every field that it names is present and equal. Three kinds of strings
 //! are special:
 //!
-//! * `$c` matches any value except null, and must match the same value everywhere else. "A node
-//!   became a candidate and then the leader of the same term" is two patterns that share `$c` and
-//!   `$t`.
+//! * A variable such as `$c` matches any value except null, and all its occurrences must match the
+//!   same value. For example, "a node became a candidate and then the leader of the same term" is
+//!   written as two patterns that share `$c` for the node and `$t` for the term.
 //! * A selector (`leader`, `was:leader`) is resolved in fields that name a machine, such as `who`.
 //! * `*part*other*` matches a text that contains these parts in order. `*part` matches a suffix.
 //!
@@ -23,9 +23,9 @@ use super::text::tr;
 use crate::world::event::lived;
 use crate::world::{Event, What};
 
-/// Returns an error for the first name in a pattern that is not valid at that position in any
-/// event. Each path through the pattern is deserialized as an event, so serde supplies the valid
-/// names.
+/// Returns an error for the first field name or value in a pattern that no event can have at that
+/// position. To find it, each path from the pattern's root to a leaf is deserialized as an event,
+/// and serde's error lists the valid names.
 fn unknown_word(pattern: &Value) -> Option<String> {
     leaf_paths(pattern).iter().find_map(|way| {
         let mut field = None;
@@ -125,7 +125,8 @@ impl Pattern {
         Some(Self { who, what: replaced("", &self.what, words)? })
     }
 
-    /// Matches an event, and returns `bound` extended with the new bindings.
+    /// Matches the pattern against an event. On success, returns the bindings in the `bound`
+    /// argument together with the new ones.
     fn fits<'a>(
         &self,
         who: &str,
@@ -192,7 +193,8 @@ impl Row {
         let all = |patterns: &[Pattern]| {
             patterns.iter().map(|p| p.resolved(words)).collect::<Option<Vec<_>>>()
         };
-        // A `never` pattern whose selector matches no node cannot have occurred.
+        // Drop a `never` pattern whose selector matches no node, because no event can match that
+        // pattern.
         let never = self.never.iter().filter_map(|p| p.resolved(words)).collect();
         Some(Self { events: all(&self.events)?, also: all(&self.also)?, never, ..*self })
     }
@@ -237,8 +239,9 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Continues a partial match, starting at event number `from`. `reached` is the number of
-    /// patterns matched so far, and `last` is the last event that an ordered pattern matched.
+    /// Continues a partial match, starting at the event whose index is the `from` argument. The
+    /// `reached` argument is the number of patterns matched so far, and `last` is the index of the
+    /// last event that a pattern in `events` matched.
     fn walk(&mut self, reached: usize, from: usize, last: usize, bound: &Bound) -> bool {
         if reached == self.row.len() {
             self.best.spoiled = self.is_spoiled(bound);
@@ -439,7 +442,8 @@ mod tests {
         let also = Row { events: leader.clone(), also: then_candidate.clone(), ..Row::default() };
         assert_eq!(also.search(&events(), false).reached, 2);
         let never = Row { events: then_candidate, never: leader, ..Row::default() };
-        // Term 4 is rejected because it has a leader, but n2 was also a candidate in term 3.
+        // The match in term 4 is rejected because that term has a leader. The search then finds
+        // n2's candidacy in term 3.
         assert_eq!(never.search(&events(), false).bound["$t"], 3);
     }
 

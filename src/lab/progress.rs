@@ -27,8 +27,8 @@ use crate::files::{FileError, Problem, stored};
 use crate::i18n::Message as Notice;
 use crate::world::state_folder;
 
-/// The value of [`Record::version`]. It is 1 in every release; the `format` field of the file is
-/// the format version.
+/// The value of [`Record::version`], which is 1 in every release. The actual format version is
+/// stored in the file's `format` field.
 const VERSION: u32 = 1;
 /// The size limit of a progress file, in bytes.
 const LIMIT: u64 = 16 << 20;
@@ -72,8 +72,8 @@ pub struct StepRecord {
     pub attempts: u32,
     /// How many hints were opened.
     pub hints: usize,
-    /// The indexes of the opened hints, in order. Older records leave this empty; in them, the
-    /// first N hints were opened, where N is the `hints` field.
+    /// The indexes of the opened hints, in order. This list is empty in older records, where it
+    /// means that the first N hints were opened, N being the value of the `hints` field.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub opened_hints: Vec<usize>,
     /// Whether the program demonstrated the step before the student passed it.
@@ -87,7 +87,7 @@ pub struct StepRecord {
     pub known: BTreeSet<String>,
     /// The indexes of the step's commands that have been run.
     pub typed: BTreeSet<usize>,
-    /// The command that the student ran in place of a listed one, by the listed command's index.
+    /// Maps the index of a listed command to the command that the student ran in its place.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub ran: BTreeMap<usize, String>,
     /// The sequence number and wall time of the world's last event when the step's setup finished.
@@ -262,9 +262,11 @@ impl Progress {
         self.save();
     }
 
-    /// Records an answer. The previous choice is added to the history if the outcome is already
-    /// visible, or if that choice was a prediction and the student has since run a command (`acted`
-    /// is true).
+    /// Records an answer. The previous choice is added to the history in two cases:
+    ///
+    /// * the question's outcome is already visible;
+    /// * the student has run a command since making that choice (`acted` is true), so the choice
+    ///   counts as their prediction.
     pub fn answer(&mut self, step: &str, question: &str, choice: String, acted: bool) {
         self.note(step, |record| {
             let answered = record.answers.entry(question.into()).or_default();

@@ -3,10 +3,11 @@
 //! For each step, the test verifies that:
 //!
 //! * the step fails before any work is done, and no prediction is resolved yet;
-//! * it passes after its listed commands, with the right answers and no others;
+//! * the step passes after its listed commands if the answers are right, and fails with any other
+//!   answer;
 //! * each known mistake produces its own message.
 //!
-//! Every case starts with the step's setup, which also tests restarting the step.
+//! Every case starts by running the step's setup again, so restarting the step is tested too.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -187,8 +188,8 @@ impl Run<'_> {
     }
 
     /// Verifies that the step fails before any work is done, and that no prediction is resolved
-    /// yet. If the step has checks other than those of its questions, one of these checks must
-    /// fail.
+    /// yet. An unanswered question always fails its own check, so if the step has other checks, one
+    /// of those must fail too.
     fn untouched(&self, context: &Context) -> Result<(), String> {
         let context = context.now();
         if let Some(early) = self

@@ -10,9 +10,9 @@ use super::text::{shell_quote, tr};
 /// The time limit for each part of a reset.
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// Starts the servers and deletes every volume and its bricks. server4 exists only if the student
-/// has used it, and this script removes it. Bricks can be in any directory, so the script finds
-/// them by the attribute that marks a brick.
+/// Starts the servers and deletes every volume and its bricks. The script also removes server4,
+/// which exists only if the student has used it. Bricks can be in any directory, so the script
+/// finds them by the extended attribute that marks a brick.
 const DELETE_VOLUMES: &str = r#"
 lab start server1 server2 server3
 fourth=/run/terrarium/world/servers/server4; [ ! -e $fourth ] || lab start server4

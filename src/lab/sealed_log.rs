@@ -95,7 +95,8 @@ pub fn last_seal(text: &str) -> &str {
     text.lines().next_back().and_then(|line| line.split(' ').next()).unwrap_or_default()
 }
 
-/// Returns the line, with its newline, that appends `value` to the log `book`.
+/// Returns the line that must be appended to the log in order to store `value`, including its
+/// newline. The `book` argument is the current text of the log.
 pub fn seal(book: &str, value: &impl Serialize) -> io::Result<String> {
     let json = serde_json::to_string(value)?;
     let hash = digest(&[json.as_bytes()]);

@@ -53,8 +53,8 @@ pub fn prepare(
     prepared
 }
 
-/// Starts or resumes stopped nodes. Returns true if the step is then ready, possibly with another
-/// leader.
+/// Starts or resumes stopped nodes. Returns true if the step's `ready` checks then pass, even if a
+/// different node is now the leader.
 fn revive_nodes(step: &Step, context: &Context) -> bool {
     let stopped = context.world.raft.nodes.iter().filter(|(name, _)| !context.world.runs(name));
     let run = |(name, node): (&Name, &Node)| {
@@ -92,8 +92,11 @@ pub fn awaits(step: &Step, typed: &BTreeSet<usize>, context: &Context) -> bool {
 }
 
 /// Restores the nodes' roles after the world was reopened, by letting the previous leader start an
-/// election first. Returns false if the roles cannot be restored. That happens if there was a stale
-/// leader, or if a node had a role while the clocks were frozen or messages were held.
+/// election first.
+///
+/// Returns false if the roles cannot be restored. That depends on the state in which the world was
+/// closed: either the cluster had a stale leader, or it had a leader or a candidate while the
+/// clocks were frozen or messages were held.
 pub fn restore(context: &Context) -> bool {
     let (mut world, mut left) = ((*context.start).clone(), None);
     for event in &context.events {
@@ -126,8 +129,9 @@ pub fn restore(context: &Context) -> bool {
     }
 }
 
-/// Removes the mounts and containers that were created since the state `before`. A step's setup
-/// cannot do this, because it knows only the mounts and containers that the step uses.
+/// Removes the mounts and containers that exist now but not in the earlier state given by the
+/// `before` argument. A step's setup cannot do this, because it knows only the mounts and
+/// containers that the step uses.
 fn clear_new(before: &World, context: &Context) {
     let (had, has) = (&before.container.containers, &context.world.container.containers);
     let containers = || has.keys().filter(|name| !had.contains_key(*name));

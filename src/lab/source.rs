@@ -167,9 +167,11 @@ pub(super) struct Origin {
 }
 
 impl Origin {
-    /// Converts a parser error and adds advice. An unterminated key, bracket or quote is reported
-    /// where it starts. An error at the start of a line is about indentation. An error later in the
-    /// line usually means that a text needs quotes.
+    /// Converts a parser error and adds advice, as follows:
+    ///
+    /// * An unterminated key, bracket or quote is reported at the position where it starts.
+    /// * An error at the start of a line gets advice about indentation.
+    /// * An error later in the line gets the advice to quote the text, which is the usual fix.
     fn bad_yaml(&self, error: &serde_yaml::Error) -> Bad {
         let mut at = error.location().map_or((0, 0), |at| (at.line(), at.column()));
         let said = error.to_string();
@@ -215,8 +217,8 @@ impl Origin {
         Bad { file: self.file.clone(), line, column, what: format!("{what}{meant}") }
     }
 
-    /// Locates an invalid word in the file. Uses the first whole-word occurrence after the line
-    /// that names the step containing the word.
+    /// Finds the position of an invalid word in the file. The search starts at the line that names
+    /// the word's step, and takes the first whole-word match.
     pub fn bad(&self, Odd { step, word: text, what }: Odd) -> Bad {
         let lines = || self.text.lines().enumerate();
         let names_step =

@@ -31,8 +31,8 @@ pub struct ToType {
     pub about: Text,
     /// The condition that must hold before the command is offered.
     pub after: Option<Check>,
-    /// The postcondition. The command counts as done while this check passes, whatever the student
-    /// typed.
+    /// The postcondition. The command counts as done as long as this check passes, even if the
+    /// student typed a different command.
     pub done: Option<Check>,
     /// Whether the command is read-only. No check depends on a read-only command.
     pub looks: bool,
@@ -118,8 +118,9 @@ pub(crate) struct Attempt {
     pub began: u64,
     /// Whether the command exited with an error.
     pub failed: bool,
-    /// One item per listed command: `None` if the student ran a different command, and otherwise
-    /// whether the command ran in the expected directory and succeeded or failed as expected.
+    /// One item per listed command. The item is `None` if the student ran a different command.
+    /// Otherwise it is true if the command ran in the expected directory and had the expected
+    /// outcome (success or failure).
     pub exact: Vec<Option<bool>>,
     /// One item per listed command: whether the student's command is an acceptable substitute.
     pub equivalent: Vec<bool>,
@@ -167,12 +168,13 @@ pub(crate) fn postconditions(
     lines.iter().map(evaluate).collect()
 }
 
-/// Updates the checklist from the postcondition values in `observed`.
+/// Updates the checklist from the postcondition values in the `observed` argument. The other
+/// arguments are:
 ///
-/// * `done` is the checklist: the indices of the ticked commands.
-/// * `holds` says whether the step's work is done. This value is the default postcondition of the
-///   last command that is not read-only.
-/// * `facts` stores the last known value of each postcondition between calls.
+/// * `done`: the checklist, as the indices of the ticked commands.
+/// * `holds`: whether the step's work is done. The last command that is not read-only uses this
+///   value as its postcondition, unless it has its own.
+/// * `facts`: the last known value of each postcondition, which is kept between calls.
 ///
 /// When a postcondition is true, earlier commands that have no postcondition are ticked too.
 pub(crate) fn apply_postconditions(
@@ -193,8 +195,9 @@ pub(crate) fn apply_postconditions(
         // A read-only command is never unticked, because the student may have seen the same
         // information in another way.
         let now = now.filter(|now| *now || !line.looks);
-        // A later postcondition does not tick a read-only command, unless that command is expected
-        // to fail: the failure cannot be reproduced once its cause has been repaired.
+        // When a later command is done, an earlier read-only command stays unticked, because the
+        // student can still run it. The exception is a command that is expected to fail, because
+        // its failure cannot be reproduced once the cause has been repaired.
         if now.unwrap_or(later_is_done && (!line.looks || line.fails)) {
             done.insert(i);
         } else if now.is_some() && (line.done.is_some() || facts[i] == Some(true)) {
@@ -221,8 +224,8 @@ pub(crate) fn apply_attempt(
     failed: &mut Vec<usize>,
 ) {
     let open: Vec<usize> = (0..lines.len()).filter(|i| due[*i] && !done.contains(i)).collect();
-    // An unticked `cd` does not block later commands, because each attempt records the directory in
-    // which it ran.
+    // An unticked `cd` does not prevent later commands from being ticked, because the directory of
+    // each later command is checked separately.
     let is_known =
         |i: usize| facts.get(i).is_some_and(Option::is_some) && lines[i].leads_to().is_none();
     let before = done.len();

@@ -29,7 +29,8 @@ use crate::world::{Reporter, What};
 /// The environment variable that holds the [`Setup`] as JSON.
 pub(crate) const SETUP: &str = "TERRARIUM_OWN_NODE";
 const TICK_MS: u64 = 10;
-/// Each node numbers its clients in its own range, so that any node can route a reply.
+/// Each node gives its clients numbers from a separate range of this size. Any node can therefore
+/// tell from a client's number which node to send the reply to.
 const CLIENTS_PER_NODE: u64 = 1_000_000;
 
 /// What every node of the watched cluster needs to know.
@@ -58,8 +59,8 @@ struct Adapter {
     observer: Observer,
     is_deterministic: bool,
     now: u64,
-    /// The number of inputs that the node has not finished processing. `sent` is the number of
-    /// messages that the node has sent.
+    /// `unfinished` is the number of inputs that the node has not finished processing. `sent` is
+    /// the number of messages that the node has sent.
     unfinished: u64,
     sent: u64,
     clients: BTreeMap<String, oneshot::Sender<Value>>,

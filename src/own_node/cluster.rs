@@ -3,7 +3,7 @@
 //! The cluster delivers nothing by itself: callers take messages from `outbox` and decide what to
 //! do with them. A node in deterministic mode ends its response to each input with a `done`
 //! message, gets its time from ticks, and resets itself on `init`. A run therefore depends only on
-//! its inputs and needs no new process.
+//! its inputs, and the same processes can be reused for the next run.
 
 use std::collections::VecDeque;
 use std::ffi::OsString;
@@ -75,8 +75,8 @@ impl Cluster {
         self.greeting["deterministic"] == true
     }
 
-    /// Starts a new run with empty disks. The cluster has `size` nodes, of which only the first
-    /// `running` are started.
+    /// Starts a new run with empty disks. The `size` argument is the number of nodes in the
+    /// cluster, and `running` is how many of them are started, beginning with n1.
     pub fn reset(&mut self, running: usize, size: usize, seed: u64) -> Checked {
         if !self.is_deterministic() {
             self.processes.clear();
@@ -146,7 +146,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Collects a node's output up to the message of type `last`, and returns that message's body.
+    /// Collects a node's output until the node sends a message whose type is the `last` argument.
+    /// Returns that message's body.
     fn collect_until(&mut self, node: usize, last: &str, timeout_rule: &str) -> Checked<Value> {
         let (deadline, mut count) = (Instant::now() + RESPONSE_TIMEOUT, 0);
         loop {

@@ -1,7 +1,9 @@
-//! Translates between a node's own messages and the RPCs of Figure 2.
+//! Translates between the messages of a student's node and the RPCs of Figure 2. The node's message
+//! format is called its *dialect*.
 //!
-//! Indexes here follow the paper: the first entry has index 1, and 0 means "no entry". To send a
-//! message, the dialect copies one that the node itself sent earlier and changes its fields.
+//! Indexes here follow the paper: the first entry has index 1, and 0 means "no entry". To build a
+//! message for the node, the tester copies a message that the node itself sent earlier and changes
+//! its fields.
 
 use std::collections::BTreeMap;
 
@@ -74,7 +76,7 @@ pub(super) struct ReplyTemplate {
     pub sources: Vec<(Path, Source)>,
 }
 
-/// The node's own values for an empty log.
+/// The values that the node puts in its messages when its log is empty.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Origin {
     pub index: i64,
@@ -97,8 +99,8 @@ pub(super) struct Dialect {
     pub commit_origin: Option<i64>,
     /// Recorded log entries, to be reused with other terms.
     pub entries: Vec<Value>,
-    /// The JSON pointer to the term in a log entry. `entry_index` holds the pointer to the entry's
-    /// index, and the offset of that index.
+    /// `entry_term` is the JSON pointer to the term in a log entry. `entry_index` is the pointer to
+    /// the entry's index, together with the offset between the node's numbering and the paper's.
     pub entry_term: String,
     pub entry_index: Option<(String, i64)>,
 }
@@ -222,8 +224,9 @@ impl Dialect {
         template.set(&mut packet, Field::PrevLogIndex, append.prev_index + origin.index);
         template.set(&mut packet, Field::PrevLogTerm, prev_term);
         template.set(&mut packet, Field::Entries, entries?);
-        // The template is the cluster's first AppendEntries, so the template's commit index is the
-        // value that means "nothing is committed".
+        // The template is the first AppendEntries that the cluster sent, when nothing was committed
+        // yet. Its commit index is therefore the value that this node uses for "nothing is
+        // committed".
         if let Some(commit) = append.commit {
             template.set(&mut packet, Field::LeaderCommit, commit + self.commit_origin?);
         }

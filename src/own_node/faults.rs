@@ -232,7 +232,8 @@ impl<'a> Scheduler<'a> {
                 |name: &str| self.isolated.is_some() && node_index(name) == self.isolated;
             let is_cut = is_isolated(&sent.by) != is_isolated(&sent.packet.dest);
             let mut happens = |probability| profile.unreliable && self.rng.random_bool(probability);
-            // Without client sessions, a duplicated forwarded request would legitimately apply twice.
+            // Duplicate only Raft RPCs, not forwarded client requests. A node need not implement
+            // client sessions, so even a correct node could apply a duplicated request twice.
             let is_duplicated = self.run.dialect.kind(&sent).is_some() && happens(0.1);
             let (is_lost, is_late) = (happens(0.1), happens(0.2));
             if is_cut || is_lost || self.queue.len() >= MAX_IN_FLIGHT {

@@ -1,8 +1,9 @@
 //! Checks that the clients' history is linearizable (Herlihy and Wing, 1990).
 //!
-//! The checker replays calls and returns in order. For each key it keeps every state that a single
-//! copy could be in, together with the pending operations that have already taken effect. When no
-//! state is left, the operation that just returned is the one to report.
+//! The checker replays calls and returns in order. For each key, it tracks every value that the key
+//! could have in a non-replicated store, together with the pending operations that would already
+//! have taken effect. If no such state is consistent with a reply, the history is not linearizable,
+//! and the operation that got this reply is reported.
 
 use std::collections::BTreeSet;
 
@@ -87,7 +88,8 @@ impl History {
         self.calls.push(Call { id, key, node: node.into(), operation, outcome: Outcome::Unknown });
     }
 
-    /// Records the first definite reply to request `id`.
+    /// Records the first reply to request `id` that says definitely whether the operation took
+    /// effect.
     pub fn reply(&mut self, id: u64, body: &Value) {
         let Some(at) = self.calls.iter().rposition(|call| call.id == id) else { return };
         let call = &mut self.calls[at];

@@ -1,7 +1,8 @@
 //! Derives a [`Dialect`] from the messages of a fault-free run.
 //!
-//! Every inference is checked against the whole recording. Whatever cannot be confirmed is left
-//! out, so that the tests that would need it are skipped and no node is accused on a guess.
+//! Every inference is checked against the whole recording. An inference that cannot be confirmed is
+//! left out of the dialect, and the tests that need it are skipped. The tester therefore never
+//! reports a violation that is based on a guess.
 
 use std::collections::BTreeMap;
 
@@ -205,8 +206,9 @@ fn learn_entries(dialect: &mut Dialect, appends: &[&Packet]) -> Option<()> {
     Some(())
 }
 
-/// Works out how each field of a reply follows from its request. Returns `None` if a number varies
-/// in an unexplained way, because a scripted peer could then acknowledge the wrong entries.
+/// Works out how each field of a reply is computed from its request. Returns `None` if a numeric
+/// field varies in a way that the request does not explain, because a scripted peer could then
+/// acknowledge the wrong entries.
 fn reply_sources(dialect: &Dialect, samples: &Samples<'_>) -> Option<Vec<(Path, Source)>> {
     let (request, reply) = samples.last()?;
     let is_pre_vote = dialect.kinds.get(&signature(request)) == Some(&Kind::PreVote);
@@ -238,7 +240,8 @@ fn reply_sources(dialect: &Dialect, samples: &Samples<'_>) -> Option<Vec<(Path, 
         {
             None
         } else if is_constant {
-            // With one election there is only one term, so a copy of the term looks constant.
+            // If the run had only one election, it has only one term. A field that copies the
+            // request's term then looks like a constant, so recognise that field by its name.
             let is_term = name.to_lowercase().contains("term") && explains(&Source::Term(0));
             same_name.filter(explains).or(is_term.then_some(Source::Term(0)))
         } else {

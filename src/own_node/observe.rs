@@ -280,7 +280,8 @@ pub(super) fn events(dialect: &Dialect, size: usize, records: &[Record]) -> Vec<
             continue;
         }
         let mut add = |who: &String, what| happened.push((who.clone(), what));
-        // Scripted peers have no output of their own, so their state comes from what they deliver.
+        // A scripted peer's messages are recorded only when they are delivered, not when they are
+        // sent. Infer the peer's state from the delivered messages.
         let was_output = |other: &Record| matches!(other, Record::Output(own) if own.id == sent.id);
         if matches!(record, Record::Output(_)) || !records.iter().any(was_output) {
             let sender = observers.entry(from.clone()).or_default();

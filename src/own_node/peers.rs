@@ -27,7 +27,8 @@ pub(super) struct Peers<'a> {
     pub announced_commit: i64,
     /// The bodies of n1's replies to the client.
     replies: Vec<Value>,
-    /// Whether the peers grant pre-votes. Until they do, a node with pre-vote keeps its term.
+    /// Whether the scripted peers grant pre-votes. While they do not, a node that implements
+    /// pre-vote cannot start an election, so its term stays the same.
     pub allow_elections: bool,
 }
 
@@ -73,12 +74,14 @@ impl<'a> Peers<'a> {
     ) -> Checked<Option<T>> {
         let deadline = self.cluster.now + ms;
         loop {
-            // Later messages wait for the next round, so that an endless exchange cannot stop time.
+            // Handle only the messages that are already queued. Otherwise an endless exchange of
+            // messages would keep the simulated clock from advancing.
             for _ in 0..self.cluster.outbox.len() {
                 let Some(sent) = self.cluster.outbox.pop_front() else { break };
                 let rpc = self.dialect.parse(&sent);
-                // n2 alone makes a majority with n1, so requests to the other peers are dropped.
-                // Pre-votes are still granted by all, because a cluster of five needs two of them.
+                // n1 and n2 form a majority of three nodes, so requests to the other peers are
+                // dropped. Pre-votes are an exception: all peers answer them, because in a cluster
+                // of five n1 needs pre-votes from two peers.
                 if rpc.is_request() && rpc != Rpc::PreVote && sent.packet.dest != "n2" {
                     continue;
                 }
@@ -109,7 +112,7 @@ impl<'a> Peers<'a> {
         self.wait(ms, |_, _, _| Ok(None::<()>)).map(drop)
     }
 
-    /// Sends a request and returns n1's verdict, or `None` if it does not reply.
+    /// Sends a request to n1. Returns whether n1 accepted it, or `None` if n1 does not reply.
     fn call(&mut self, request: Option<Packet>, term: i64) -> Checked<Option<bool>> {
         let request = request.ok_or_else(inconclusive)?;
         let (from, id) = (request.src.clone(), request.body["msg_id"].clone());
@@ -161,7 +164,8 @@ impl<'a> Peers<'a> {
         self.call(self.dialect.append_entries(from, id, append), append.term)
     }
 
-    /// Gives n1 `count` entries of term 100 from the leader n2, and confirms that it has them.
+    /// Sends n1 a number of entries (the `count` argument) as if n2 were the leader of term 100,
+    /// and confirms that n1 has stored them.
     pub fn fill_log(&mut self, count: usize) -> Checked {
         let stored = self.append("n2", 100, (0, 0), &vec![100; count])?;
         self.require(stored == Some(true), "accept-entries")?;
@@ -169,7 +173,7 @@ impl<'a> Peers<'a> {
         self.require(confirmed == Some(true), "accept-heartbeat")
     }
 
-    /// Grants the vote, or acknowledges the entries, of one of n1's requests.
+    /// Sends a positive reply to one of n1's requests: grants the vote or acknowledges the entries.
     pub fn accept(&mut self, request: &Sent) -> Checked {
         self.answer(request, None)
     }
@@ -181,7 +185,8 @@ impl<'a> Peers<'a> {
         self.cluster.inject(reply)
     }
 
-    /// Waits for n1 to ask n2 for a vote in a term above `above`. Returns the request and its term.
+    /// Waits for n1 to ask n2 for a vote in a term that is higher than the `above` argument.
+    /// Returns the request and its term.
     pub fn next_campaign(&mut self, above: i64) -> Checked<Option<(Sent, i64)>> {
         self.allow_elections = true;
         self.wait(PATIENCE, |_, sent, rpc| match rpc {

@@ -108,7 +108,8 @@ fn up_to_date(peers: &mut Peers<'_>) -> Checked {
     peers.fill_log(3)?;
     report_if(peers.request_vote("n3", 200, (6, 50))? == YES, Safety, "up-to-date-term")?;
     report_if(peers.request_vote("n3", 300, (1, 100))? == YES, Safety, "up-to-date-length")?;
-    // A node that ignores candidates while it has a leader (section 6) also refuses this candidate.
+    // This candidate's log is newer, so n1 should grant the vote. A refusal is only a deviation,
+    // because a node may ignore candidates while it has a leader (section 6 of the paper).
     report_if(peers.request_vote("n3", 400, (1, 350))? == NO, Deviation, "newer-log-refused")
 }
 
@@ -138,7 +139,8 @@ fn timer_reset(peers: &mut Peers<'_>) -> Checked {
     report_if(true, Liveness, "timer-reset")
 }
 
-/// Replaces the finding of [`Peers::next_campaign`] about a missing majority with a specific one.
+/// Returns a function that turns the general "no majority" finding of [`Peers::next_campaign`] into
+/// a finding about this `rule`.
 fn because_of(rule: &'static str) -> impl Fn(Finding) -> Finding {
     move |finding| {
         if finding.rule == "majority-vote" { Finding::new(Safety, rule) } else { finding }
@@ -203,7 +205,8 @@ fn follower_commit(peers: &mut Peers<'_>) -> Checked {
     if peers.send_append("n3", &heartbeat)? != YES {
         return Err(inconclusive());
     }
-    // A follower's commit index becomes visible only when the follower becomes the leader.
+    // A follower's messages do not contain its commit index, so make n1 the leader in order to see
+    // that index.
     peers.elect()?;
     report_if(peers.announced_commit >= 3, Safety, "follower-commit")
 }
@@ -234,8 +237,8 @@ fn stale_ack(peers: &mut Peers<'_>) -> Checked {
     for value in 1..=3 {
         peers.write(value)?;
     }
-    // If the leader waits for each reply before it sends more, it never gets a stale reply that it
-    // could misread.
+    // If no second AppendEntries arrives, the leader waits for each reply before it sends more.
+    // Such a leader never gets a stale reply that it could misread, so the script passes.
     let Ok((old, _)) = peers.hold_append(3) else { return Ok(()) };
     let new_term = (term / 100 + 1) * 100;
     if peers.append("n3", new_term, EMPTY, &[new_term])? != YES {
@@ -249,7 +252,8 @@ fn stale_ack(peers: &mut Peers<'_>) -> Checked {
     report_if(peers.was_written(write), Safety, "stale-ack")
 }
 
-/// The first compare-and-set fails, but would succeed if it were applied again after the second.
+/// Tests that a request is applied only once. The first compare-and-set fails, but it would succeed
+/// if the node applied it again after the second one.
 fn apply_once(peers: &mut Peers<'_>) -> Checked {
     lead_and_commit(peers)?;
     let cas = |from: u64, to: u64| json!({ "type": "cas", "key": 0, "from": from, "to": to });

@@ -53,8 +53,9 @@ impl Shrinker<'_> {
         self.fails(&best).map(|(finding, _)| finding).filter(|_| self.cluster.records == first)
     }
 
-    /// Tries to remove each sequence of `chunk` actions. First tries replacing the sequence with a
-    /// wait of the same duration, and then tries removing it completely.
+    /// Tries to remove each group of consecutive actions, where the `chunk` argument is the size of
+    /// a group. First tries replacing the group with a wait of the same duration, and then tries
+    /// removing it completely.
     fn remove_chunks(&mut self, best: &mut Vec<Action>, chunk: usize, limit: u64) {
         let mut end = best.len();
         while end > 0 && self.cluster.steps < limit {

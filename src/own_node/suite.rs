@@ -18,8 +18,8 @@ use super::{learn, observe};
 use crate::i18n::Message;
 use crate::world::Event;
 
-/// How many messages are reported for a failure. The next constant is the number of lines of
-/// standard error that are reported for each node.
+/// `SHOWN_MESSAGES` is the number of messages that are reported for a failure. `SHOWN_STDERR` is
+/// the number of lines of standard error that are reported for each node.
 const SHOWN_MESSAGES: usize = 40;
 const SHOWN_STDERR: usize = 12;
 /// How many records go into a moment file.
@@ -42,7 +42,7 @@ pub(crate) struct StageResult {
     pub stage: Stage,
     /// False if nothing in the stage could be tested.
     pub was_tested: bool,
-    /// What the tester found out about the node, other than findings.
+    /// What the tester learned about the node, other than rule violations and deviations.
     pub facts: Vec<Message>,
     /// Harmless deviations and checks that were skipped.
     pub notes: Vec<Finding>,
@@ -169,7 +169,8 @@ impl Suite<'_> {
         let run = Run::start(&mut self.cluster, &self.dialect, self.options.seed)?;
         let mut scheduler = Scheduler::new(run, self.options.seed, timeout);
         scheduler.serve_writes(5, "no-progress")?;
-        // A few heartbeats without clients show the commit index of a fully committed log.
+        // Let a few heartbeats pass without client requests. They show which commit index the node
+        // reports when its whole log is committed.
         scheduler.idle((2 * timeout).clamp(600, 2500))?;
         let outputs = self.cluster.records.iter().filter_map(|record| match record {
             Record::Output(sent) => Some(sent.clone()),
@@ -223,8 +224,9 @@ impl Suite<'_> {
         (script.run)(&mut Peers::new(&mut self.cluster, &self.dialect))
     }
 
-    /// Runs a script until it passes or gives the same finding twice. On the wall clock, a single
-    /// result can come from a timer that expired at an unlucky moment.
+    /// Runs a script until it passes or gives the same finding twice. A single failure is not
+    /// trusted, because on the wall clock it can be caused by a timer that expired at an unlucky
+    /// moment.
     fn run_script(&mut self, script: &Script) -> Checked {
         let mut earlier: Vec<(Finding, Vec<Record>)> = Vec::new();
         while earlier.len() < 4 {
@@ -335,7 +337,8 @@ impl Suite<'_> {
     }
 }
 
-/// Lists a request of n1 and its reply once if the same pair repeats.
+/// Removes consecutive repetitions of the same request from n1 and its reply, so that the pair is
+/// listed once.
 fn without_repeated_heartbeats(messages: Vec<String>) -> Vec<String> {
     let mut kept: Vec<String> = Vec::new();
     for message in messages {

@@ -34,8 +34,8 @@ pub(super) struct CoverPage {
     pub school: String,
     pub title: String,
     pub assignment: String,
-    /// Labels and values. The student's name and number come first, because graders look for them
-    /// there.
+    /// The labels and values on the cover. The student's name and number come first, because
+    /// graders look for them at the top.
     pub rows: Vec<(String, String)>,
 }
 

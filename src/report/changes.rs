@@ -35,8 +35,8 @@ pub(super) fn tables(before: &World, after: &World, texts: &Texts) -> Vec<Table>
         let caption = texts.with(id, &[("name", at.as_str().into())]);
         let (mut old, mut new) = (union_grid(before, at, texts), union_grid(after, at, texts));
         if is_new && mount.names.len() > 2 * ROW_LIMIT {
-            // If the union holds a whole root file system, show only the names for which the
-            // branches interact.
+            // The union is large (it may hold a whole root file system), so show only the names
+            // that have a hidden copy or a whiteout.
             let plain = mount
                 .names
                 .iter()
@@ -56,7 +56,8 @@ pub(super) fn tables(before: &World, after: &World, texts: &Texts) -> Vec<Table>
             }
         }
         let mut changed = table(caption, &branches.collect::<Vec<_>>(), (old, new), texts);
-        // A new mount creates no files, so it has no earlier state.
+        // Mounting a union creates no files, so for a new mount show only the current state and
+        // remove the `before →` part.
         for cell in
             changed.iter_mut().filter(|_| is_new).flat_map(|table| &mut table.rows).flatten()
         {
@@ -120,7 +121,7 @@ fn volume_grid(world: &World, volume: &Volume, texts: &Texts) -> Grid {
     for brick in volume.bricks.iter().map(|brick| brick.name()) {
         if world.processes.contains_key(&brick) {
             let state = texts.get(if world.is_up(&brick) { "change-up" } else { "change-down" });
-            // The parenthesis sorts this row before the paths.
+            // The label starts with a parenthesis so that this row is sorted before the paths.
             grid.insert((format!("({})", texts.get("change-process")), brick), state);
         }
     }

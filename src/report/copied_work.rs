@@ -13,17 +13,20 @@ use crate::files::typed::identifier;
 use crate::lab::Course;
 use crate::lab::progress::{possible_seeds, seed_of, tidy_number};
 
-/// The number of trailing digits in which the student numbers of one school are assumed to differ.
+/// Assume that the student numbers of one school differ only in their last N digits, where N is
+/// this constant.
 const DIGITS: usize = 5;
-/// The largest number of distinct prefixes that are searched for the owner of a seed.
+/// The limit on how many different student-number prefixes are tried when searching for the student
+/// number that a seed came from.
 const GROUPS: usize = 20;
 
-/// Two students are assumed not to write the same passage by coincidence if it is longer than
-/// `start` characters. Only the first `end` characters of a passage are compared.
+/// A passage that appears in two essays counts as shared only if it is longer than `PASSAGE.start`
+/// characters, because shorter passages can match by coincidence. Only the first `PASSAGE.end`
+/// characters of a passage are compared.
 const PASSAGE: std::ops::Range<usize> = 30..300;
 
-/// Compares the grades and leaves one row for each student. Drops archives whose files are also
-/// present unpacked.
+/// Compares the submissions with each other and leaves one row for each student. An archive is
+/// dropped if its files were also supplied unpacked.
 pub fn compare(grades: &mut Vec<Grade>, course: &Course, key: &str) {
     let files: BTreeSet<_> = grades.iter().map(|grade| grade.checksum).collect();
     grades.retain(|grade| {
@@ -63,8 +66,9 @@ fn uploader(file: &str) -> Option<&str> {
     (words.take(2).filter(|word| word.parse::<u64>().is_ok()).count() == 2).then_some(name)
 }
 
-/// Returns true if two names have no word in common. Names in different scripts cannot be compared,
-/// and a platform may drop spaces and accents.
+/// Returns true if two names have no word in common. Returns false for names in different scripts,
+/// such as Chinese and Latin, because those cannot be compared. Words are matched as substrings,
+/// because a learning platform may drop spaces and accents.
 fn are_different_names(a: &str, b: &str) -> bool {
     let [a, b] = [a, b].map(str::to_lowercase);
     let is_latin = |name: &str| name.contains(|c: char| c.is_ascii_alphabetic());
@@ -92,7 +96,8 @@ pub(crate) fn drop_companions(grades: &mut Vec<Grade>) {
     let owner = |file: &str| match uploader(file) {
         Some(name) => format!("{}/{name}", file.rsplit_once('/').map_or("", |(folder, _)| folder)),
         None => {
-            // `submit` adds ` (2)` instead of replacing a copy that was edited.
+            // If the student has edited an earlier copy, `submit` keeps it and adds ` (2)` to the
+            // name of the new copy.
             let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
             stem.rsplit_once(" (")
                 .filter(|(_, rest)| !rest.contains('/'))
@@ -179,7 +184,8 @@ fn find_foreign_runs(grades: &mut [Grade], key: &str) {
                 (None, None) => before.extend([&*run.lab]),
             }
         }
-        // The flag for a copied run already names the student whose values the run uses.
+        // The flag for a copied run already names the student that the run belongs to, so no second
+        // flag is needed for the seed.
         let is_copy = |doubt: &Doubt| matches!(doubt, Doubt::Copied { .. });
         if found.iter().any(is_copy) {
             found.retain(is_copy);
@@ -254,9 +260,11 @@ fn is_same_student(a: &Grade, b: &Grade) -> bool {
 }
 
 /// Keeps one file for each student: the file that the student uploaded themselves or, failing that,
-/// the latest file. If a file's HTML page names someone else, the file gets its own row and never
-/// replaces the original. A student who uploaded only another student's work also gets their own
-/// row.
+/// the latest file.
+///
+/// Two cases get an extra row. The first is a file whose HTML page names a different student than
+/// its evidence does; such a file never replaces the file of the student in the evidence. The
+/// second is a student who uploaded nothing but another student's work.
 fn keep_one_per_student(grades: &mut Vec<Grade>) {
     let says = |of: &Grade| of.doubts.iter().any(|doubt| matches!(doubt, Doubt::Says { .. }));
     grades.sort_by_cached_key(|of| {

@@ -100,7 +100,8 @@ impl CourseLab {
         Self { id: id.into(), ..Self::default() }
     }
 
-    /// Replaces `folder` with the YAML files in it.
+    /// Reads the YAML files in the lab's folder into the `files` field, and clears the `folder`
+    /// field.
     fn pack(&mut self, base: &Path) -> Result<(), Message> {
         let Some(folder) = self.folder.take() else { return Ok(()) };
         let folder = base.join(folder.to_string_lossy().replace('\\', "/"));
@@ -160,7 +161,7 @@ impl CourseFile {
     /// Returns true if an argument names a course file rather than a course key.
     pub fn is_file_name(argument: &str) -> bool {
         let lower = argument.to_lowercase();
-        // Browsers and Notepad add `.txt`.
+        // Allow a `.txt` suffix, which browsers and Notepad add when they save a file.
         [".yaml", ".yml"].iter().any(|end| lower.trim_end_matches(".txt").ends_with(end))
     }
 

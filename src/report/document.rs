@@ -101,7 +101,7 @@ pub struct StepPart {
     pub(crate) commands: Vec<Command>,
     /// How many commands the student hid from the transcript.
     pub(super) hidden: usize,
-    /// Whether the page shows a redo instead of the first pass.
+    /// Whether the student passed the step a second time and the report shows that second pass.
     pub(super) is_redone: bool,
     /// Whether the cluster was replaced since the previous step.
     pub(super) is_new_cluster: bool,
@@ -115,7 +115,8 @@ pub struct Asked {
     pub ask: String,
     /// The outcome: `as-said`, `otherwise`, `looked-up` or `not-yet`.
     pub stands: &'static str,
-    /// The labelled answer, followed by the labelled outcome if that differs.
+    /// The student's answer, followed by the actual outcome if that differs. Each item is a label
+    /// and a text.
     pub said: Vec<(String, String)>,
     /// The reason for the outcome, in Markdown.
     pub because: String,
@@ -257,7 +258,7 @@ impl Writer<'_> {
         let aim = lab.about.get(lang).split("\n\n").next().unwrap_or_default();
         LabPart {
             title: lab.title.get(lang).into(),
-            // A lab that was not started asks for no essay.
+            // Omit the essay question of a lab that was not started.
             explain: if steps.is_empty() { String::new() } else { lab.explain.get(lang).into() },
             words: hand_in.cover.words.get(&lab.id).cloned().unwrap_or_default(),
             open: if steps.is_empty() { Vec::new() } else { open },
@@ -272,8 +273,9 @@ impl Writer<'_> {
         }
     }
 
-    /// Returns the record that the report shows for a step. This is a redo if one passes the
-    /// checks, and otherwise the first successful attempt.
+    /// Returns the record that the report shows for a step. If the student repeated the step and
+    /// the repeat passes the checks, this is the repeat. Otherwise it is the first successful
+    /// attempt.
     fn shown_page(&self, lab: &Lab, step: &Step) -> Option<&Page> {
         let first = self.hand_in.page(&lab.id, &step.id)?;
         let is_redo =
@@ -357,7 +359,7 @@ impl Writer<'_> {
 }
 
 /// Returns the step's commands, with the student's values filled in. If the student ran a different
-/// command in place of one of them, returns that command instead.
+/// command in place of a listed one, the result contains the student's command.
 fn expected_commands(view: &View, page: &Page) -> Vec<String> {
     let value = |name: &str| {
         view.vars.get(name).or(page.record.names.get(name.trim_start_matches("was:"))).cloned()

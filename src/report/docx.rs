@@ -109,9 +109,9 @@ pub(crate) fn docx(paper: &Paper, texts: &Texts) -> io::Result<Vec<u8>> {
 /// The placeholder text that a drawing later replaces.
 const PLACEHOLDER: &str = "drawing";
 
-/// Replaces the text of each paragraph in the style `Figure` with its drawing, because `docx-rs`
-/// cannot write shapes. Text from users is escaped, so it cannot imitate the tags that this
-/// function searches for.
+/// Replaces the text of each paragraph in the style `Figure` with its drawing. This is done on the
+/// XML, because `docx-rs` cannot write shapes. Text from users is escaped, so it cannot imitate the
+/// tags that this function searches for.
 fn insert_drawings(xml: &str, drawings: Vec<String>) -> String {
     const FIGURE: &str = "<w:pStyle w:val=\"Figure\"";
     let text = format!("<w:t xml:space=\"preserve\">{PLACEHOLDER}</w:t>");
@@ -219,7 +219,8 @@ fn cover(cover: &CoverPage) -> Vec<Paragraph> {
             .add_tab(stop(4_300))
             .add_tab(stop(8_400))
             .add_run(run(label).add_tab());
-        // The underlined tab continues the line, which leaves space to write on.
+        // An underlined tab extends the underline after the value, which gives the student a line
+        // to write on by hand.
         row.add_run(run(&format!(" {value}")).add_tab().underline("single"))
     };
     let titles = titles.into_iter().map(|(style, text)| styled(style).add_run(run(text)));

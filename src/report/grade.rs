@@ -25,7 +25,8 @@ use crate::lab::{Course, Lab, vars};
 /// Half a year, in seconds. Older work probably comes from an earlier course.
 const HALF_A_YEAR: u64 = 182 * 86400;
 
-/// The fewest intervals between events that make a reliable timing fingerprint.
+/// A step's timing fingerprint is reliable only if it is based on at least this many intervals
+/// between events.
 const FEWEST_INTERVALS: usize = 6;
 
 /// The grade of one submission.
@@ -145,8 +146,8 @@ pub enum Doubt {
     Seed { of: String },
     /// The uploader submitted only another student's work.
     Another { of: String },
-    /// These labs were done with another version of the lab, and the grader's checks fail on the
-    /// evidence.
+    /// The student used another version of these labs, and the checks in the grader's version fail
+    /// on the student's evidence.
     Edition { labs: String },
     /// The file is not a readable submission.
     Unreadable { why: String },
@@ -211,7 +212,8 @@ impl Grade {
         (self.number.is_empty(), self.number.clone(), self.file.clone())
     }
 
-    /// Flags work on labs that are not in the course `known`.
+    /// Flags work on labs that the grader does not have. The `known` argument is the course with
+    /// all available labs.
     pub(crate) fn flag_unknown_labs(&mut self, known: &Course) {
         let labs = self.labs_with_work.iter().map(String::as_str);
         let (counted, unknown): (Vec<_>, Vec<_>) = labs.partition(|lab| known.lab(lab).is_some());
@@ -429,10 +431,10 @@ fn efforts(hand_in: &HandIn, steps: &[Step], questions: &[StepQuestions<'_>]) ->
     steps.iter().filter_map(effort).collect()
 }
 
-/// Picks two of the labs' questions for an oral check, preferring questions that mention the
-/// student's own values. The choice depends on the seed, so that neighbours get different
-/// questions. Only a step's first question is used, because later ones may depend on it. The two
-/// questions come from different labs if possible.
+/// Picks two questions from the labs that the teacher can ask the student in person. Questions that
+/// mention the student's own values are preferred. The choice depends on the seed, so that students
+/// who sit together get different questions. Only a step's first question is used, because later
+/// ones may depend on it. The two questions come from different labs if possible.
 fn ask(
     hand_in: &HandIn,
     course: &Course,

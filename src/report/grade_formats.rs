@@ -182,7 +182,8 @@ pub(super) fn sheet(grades: &[Grade], course: &Course, texts: &Texts) -> Vec<Vec
     std::iter::once(head).chain(grades.iter().map(row)).collect()
 }
 
-/// Formats a row as RFC 4180 specifies. A cell that looks like a formula is marked as text.
+/// Formats a row as RFC 4180 specifies. A cell that looks like a formula is marked as text, so that
+/// a spreadsheet does not evaluate it.
 pub(super) fn csv_row(cells: impl Iterator<Item = String>) -> String {
     let cell = |cell: String| {
         let formula =
@@ -198,9 +199,11 @@ pub(super) fn csv_row(cells: impl Iterator<Item = String>) -> String {
 }
 
 /// Formats Gradescope's results.json:
-/// <https://gradescope-autograders.readthedocs.io/en/latest/specs/>. If a submission needs the
-/// teacher's decision, the student sees a message and no score, because a hidden test also hides
-/// the total.
+/// <https://gradescope-autograders.readthedocs.io/en/latest/specs/>.
+///
+/// Review flags are written as a hidden test, and Gradescope hides the total score if any test is
+/// hidden. If a submission needs the teacher's decision, the student therefore sees a message and
+/// no score.
 pub fn gradescope(grade: &Grade, texts: &Texts) -> String {
     let test = |step: &Step| {
         let is_passed = ["passed", "edition"].contains(&step.status);
@@ -219,7 +222,8 @@ pub fn gradescope(grade: &Grade, texts: &Texts) -> String {
         json!({"name": name, "output": look, "score": 0, "max_score": 0, "visibility": "hidden"})
     };
     tests.extend((!look.is_empty()).then(hidden));
-    // The teacher compares this name with the uploader's, which only the platform knows.
+    // Print the student's name from the submission, so that the teacher can compare it with the
+    // name of the uploader, which only Gradescope knows.
     let whose = [("who", one_line(&grade.who()).into()), ("essays", essays(grade, texts).into())];
     let output = match grade.points {
         Some(_) => texts.with("grade-words", &whose),

@@ -24,8 +24,9 @@ pub(crate) struct Export<'a> {
 
 /// Splits the grades into those that can be imported and those that cannot.
 ///
-/// A row needs points and a number that the platform knows: Moodle aborts the whole import at an
-/// unknown or empty number. Blank rows are omitted too, because they would erase existing grades.
+/// A row needs a student number that the platform knows, because Moodle aborts the whole import at
+/// an unknown or empty number. A row also needs points, because importing a row without points
+/// would erase the student's existing grade.
 fn importable<'a>(
     grades: &'a [Grade],
     roster: Option<&Roster>,
@@ -102,7 +103,7 @@ pub(crate) fn xlsx(grades: &[Grade], course: &Course, texts: &Texts) -> Result<V
                     worksheet.write_number(row, column, points)?;
                 }
                 Cell::Text(text) => {
-                    // Excel shows a long cell in the text format as "####".
+                    // Excel shows "####" instead of a long value if the cell has the text format.
                     let format = match (row, column) {
                         (0, _) => &heading,
                         (_, 0) => &as_text,

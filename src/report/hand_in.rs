@@ -183,7 +183,8 @@ impl HandIn {
             return Err("unreadable-newer");
         }
         let mut lines = sealed_log::read(text);
-        // A cover with a broken hash still shows who the submission claims to be from.
+        // Parse the cover even if its hash does not match, because it still says whose submission
+        // this claims to be.
         let (cover, broken) = match lines.pop() {
             Some(Ok(cover)) => (cover, vec![]),
             Some(Err(cover)) => (cover, vec![Title::default()]),

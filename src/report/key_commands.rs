@@ -1,13 +1,14 @@
-//! Picks the commands that the short report shows.
+//! Picks the *key commands*, which are the commands that the short report shows.
 //!
-//! For each command that the step asks for, the most similar command that the student ran becomes a
-//! key command. Typos, repetitions and unrelated commands are therefore left out.
+//! For each command that the step asks for, the student's most similar command is picked. Typos,
+//! repetitions and unrelated commands are therefore left out.
 
 use super::story::Command;
 
 /// The lowest similarity at which a command counts as the one that the step asks for.
 const THRESHOLD: f64 = 0.5;
-/// How many of the last commands are shown if the student solved the step in their own way.
+/// If none of the student's commands resembles those of the step, the report shows this many of the
+/// student's last commands.
 const FALLBACK: usize = 3;
 
 /// Sets `is_key` on the key commands. `expected` lists the step's own commands.
@@ -47,7 +48,8 @@ fn shared_words(expected: &str, typed: &str) -> f64 {
         words.filter(|word| !["", "sudo"].contains(word)).collect()
     }
     let (expected, typed) = (words(expected), words(typed));
-    // `longest[n]` is the longest common subsequence with the first n expected words.
+    // `longest[n]` is the length of the longest common subsequence of the typed words so far and
+    // the first n expected words.
     let mut longest = vec![0_u32; expected.len() + 1];
     for word in &typed {
         let before = longest.clone();

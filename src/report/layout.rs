@@ -1,6 +1,7 @@
 //! Arranges the report's content as blocks: the cover, a summary, the parts, and the appendix.
 //!
-//! The limits here keep the report on the seven original labs within 20 printed pages.
+//! The limits in this file are chosen so that a report on the seven labs that are graded by default
+//! fits on 20 printed pages.
 
 use super::blocks::{Block, Table};
 use super::document::{Appendix, Asked, LabPart, Paper, StepPart, fraction};

@@ -54,7 +54,8 @@ impl Picture {
 pub fn of(evidence: &Evidence, about: Option<About>, texts: &Texts) -> Vec<Picture> {
     let Some(about) = about else { return Vec::new() };
     let picture = |(mut world, event): (World, Option<Arc<Event>>)| {
-        // The screen shows the last command beside the diagram; the report lists it above.
+        // Remove the commands, so that the diagram does not show the last command as it does on the
+        // screen. The report already lists the commands above the diagram.
         world.recent.retain(|event| !matches!(event.what, What::Command { .. }));
         Some(Picture {
             light: drawn(&world, about, texts, "light")?,

@@ -2,12 +2,13 @@
 //!
 //! * A passed step earns its points, less a tenth for each hint that was opened.
 //! * Retries and wrong predictions cost nothing.
-//! * A step that the program demonstrated earns nothing, or half if the student then does it.
+//! * A step that the program demonstrated earns nothing, or half its points if the student then
+//!   does the step themselves.
 //! * Restarting a step undoes none of these deductions.
 //!
 //! A step is passed if the evidence log has a record of it and the step's checks pass on that
-//! evidence. Progress files earn nothing. If the lab has changed and its new checks fail, the
-//! result from the student's version of the lab counts.
+//! evidence. A step that is marked as passed only in a progress file earns nothing. If the lab has
+//! changed and its new checks fail, the result from the student's version of the lab counts.
 //!
 //! The teacher grades the essays by hand.
 

@@ -159,7 +159,8 @@ impl Reader {
             TagEnd::Emphasis => self.style.italic = false,
             TagEnd::Strikethrough => self.style.struck = false,
             TagEnd::Link => {
-                // A cited web address stays readable, as text.
+                // Keep the address of a link as plain text, so that the reader can still see what
+                // was cited.
                 let address = self.links.pop().unwrap_or_default();
                 let is_web =
                     ["https://", "http://"].iter().any(|scheme| address.starts_with(scheme));
@@ -186,7 +187,8 @@ impl Reader {
 
     fn add(&mut self, text: &str, style: Style) {
         if std::mem::take(&mut self.after_line_break) {
-            // A line break in the source is a space, except where Chinese has none.
+            // A line break in the source becomes a space, except between Chinese characters, which
+            // are written without spaces.
             let is_wide = |c: char| c.width() == Some(2);
             let last = self.spans.last().and_then(|span| span.text.chars().next_back());
             let is_joined = last.zip(text.chars().next()).is_some_and(|(last, next)| {

@@ -20,8 +20,8 @@ const LIMIT: u64 = 8 << 20;
 /// The size limit of a workbook once it is unpacked, in bytes.
 const UNPACKED_LIMIT: u64 = 64 << 20;
 
-/// The headings that can label the student number column, best first, in the form that [`heading`]
-/// returns.
+/// The headings that can label the column of student numbers, in order of preference. They are
+/// written in the normalised form that [`heading`] returns.
 const NUMBER: &[&str] = &[
     "学号",
     "学生学号",
@@ -123,7 +123,8 @@ impl Roster {
             let is_number = number.contains(|c: char| c.is_ascii_digit())
                 && number.chars().all(|c| c.is_ascii_alphanumeric() || "-_/.@".contains(c));
             if !is_number {
-                // Canvas adds a row of points and a test student, and page headers get repeated.
+                // Skip rows that are not students: the "Points Possible" row and the test student
+                // that Canvas adds, and header rows that are repeated on each page.
                 let is_filler = ["", "Points Possible", "Student, Test"].contains(&&*name)
                     || NUMBER.contains(&&*heading(&written));
                 self.notices
@@ -208,7 +209,8 @@ impl Columns {
             let headings: Vec<_> = cells.map(|(column, cell)| (*column, heading(cell))).collect();
             let column = |name: &&str| headings.iter().find(|(_, it)| it == name).map(|it| it.0);
             let first = |names: &[&str]| names.iter().find_map(column);
-            // Platforms export columns that the school does not fill in.
+            // Ignore columns without any values, because platforms also export columns that the
+            // school does not fill in.
             let is_filled =
                 |column: &usize| rows.range(line + 1..).any(|(_, row)| row.contains_key(column));
             let canvas = ["id", "sisuserid", "sisloginid", "section"].each_ref().map(column);

@@ -1,8 +1,9 @@
 //! The message sequence diagram of a Raft step.
 //!
-//! The evidence omits routine traffic, but each event that a message caused names that message,
-//! and a message's id starts with its sender. [`events`] recovers the messages from that. A diagram
-//! has one lane for each node and one row for each broadcast, set of replies or state change.
+//! The evidence omits routine traffic, but the messages that matter can be reconstructed. Each
+//! event that was caused by a message records that message's id, and the id starts with the
+//! sender's name. [`events`] uses these ids to recover the messages. A diagram has one lane for
+//! each node and one row for each broadcast, set of replies or state change.
 
 mod events;
 
@@ -10,12 +11,12 @@ use crate::i18n::Texts;
 use crate::lab::evidence::Evidence;
 use crate::raft::{Role, Term};
 
-/// The largest number of rows in a diagram. A diagram can exceed it only if it has more deciding
-/// events than this.
+/// The usual limit on the number of rows in a diagram. Rows with `Weight::Deciding` are not dropped
+/// to meet this limit, so a diagram with many such rows can be longer.
 const ROW_LIMIT: usize = 13;
-/// The largest number of deciding events in a diagram.
+/// The limit on the number of rows with `Weight::Deciding` in a diagram.
 const DECIDING_LIMIT: usize = 20;
-/// A diagram with fewer rows than this keeps its background rows.
+/// A diagram with at most this many rows keeps its least important rows (`Weight::Background`).
 const SPARSE: usize = 5;
 /// The name of the clients' lane.
 pub(super) const CLIENT: &str = "client";
@@ -98,7 +99,8 @@ impl Sequence {
             return None;
         }
         let omitted = shorten(&mut rows);
-        // Each side of a partition is drawn together, so that one line can separate the sides.
+        // Put the lanes of each side of a partition next to each other, so that one line can
+        // separate the sides.
         if let Some(groups) =
             rows.iter().filter_map(|row| row.groups.as_ref()).find(|it| it.len() > 1)
         {

@@ -13,7 +13,8 @@ use crate::volume::VolumeEvent;
 use crate::world::event::{Link, Process, lived};
 use crate::world::{Event, What, World};
 
-/// The largest number of sentences in a step's timeline, not counting deciding events.
+/// The largest number of sentences in a step's timeline. Sentences about events that decided an
+/// outcome, such as an election, do not count towards the limit.
 const SENTENCE_LIMIT: usize = 10;
 
 /// One line of a timeline.
@@ -88,7 +89,8 @@ fn is_slip(line: &str, status: i32, output: &str) -> bool {
 }
 
 /// Returns the timeline of a step. Repeated events appear once, and nodes that do the same thing
-/// share a line. A long timeline is cut in the middle, but keeps its deciding events.
+/// share a line. If the timeline is too long, its middle part is omitted, except for events that
+/// decided an outcome.
 pub fn sentences(evidence: &Evidence, texts: &Texts) -> Vec<Sentence> {
     let mut latest = BTreeMap::new();
     let mut leaders: BTreeSet<_> = evidence
@@ -209,13 +211,15 @@ fn is_command(entry: &EntryView) -> bool {
     entry.text != "no-op"
 }
 
-/// Returns the world's state at up to `most` turning points of the step, oldest first, each with
-/// its event.
+/// Returns the world's state at each turning point of the step, oldest first, together with the
+/// event. The `most` argument limits the number of states.
 ///
-/// The last turning point of each kind is used, and rare kinds take precedence. For a truncation,
-/// the state is taken while the entry still exists. The final state is included if there is no
-/// turning point. It is always included if the `stored` argument is true, because the disks are
-/// read only at the end. A killed process is shown once the command that killed it has finished.
+/// Only the last turning point of each kind is used. If there are too many, rare kinds are
+/// preferred. For a truncation, the state is taken just before the entry is removed. For a killed
+/// process, the state is taken once the command that killed it has finished.
+///
+/// The final state is included if there is no turning point. It is always included if the `stored`
+/// argument is true, because the disks are read only at the end of a step.
 pub fn turns(evidence: &Evidence, most: usize, stored: bool) -> Vec<(World, Option<Arc<Event>>)> {
     let events = &evidence.events;
     let mut last: Vec<(u8, usize)> = Vec::new();
@@ -245,11 +249,12 @@ pub fn turns(evidence: &Evidence, most: usize, stored: bool) -> Vec<(World, Opti
         .collect()
 }
 
-/// Turning points of this kind and above occur in few steps.
+/// A turning point is rare if the number of its kind is at least this value.
 const RARE: u8 = 4;
 
-/// Returns the kind of turning point that `event` is in `world`, if any. A write's last turning
-/// point is its commit, or its append if it is never committed.
+/// Returns a number that identifies the kind of turning point, or `None` if `event` is not a
+/// turning point in `world`. The last turning point of a client's write is its commit or, if the
+/// write is never committed, the moment when it was appended.
 fn turn(world: &World, event: &Event) -> Option<u8> {
     match &event.what {
         What::Raft(RaftEvent::State { role: Role::Leader, .. }) => Some(0),

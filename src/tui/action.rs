@@ -122,8 +122,8 @@ pub enum Effect {
     Report(What),
     /// Open the lab with this id, including its world.
     Open(String),
-    /// Leave the lab. Unless `sure` is set, send [`Action::Busy`] instead if a program is still
-    /// running.
+    /// Leave the lab. If a program is still running in the shell and the `sure` field is false,
+    /// stay in the lab and send [`Action::Busy`] instead.
     Leave {
         /// Whether the user has confirmed.
         sure: bool,

@@ -17,7 +17,8 @@ pub const CLEAR: &str = "\x05\x15";
 /// The state of presentation mode.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Hall {
-    /// The index of the current question. It is past the end once all have been asked.
+    /// The index of the current question. Once all questions have been asked, the index is past the
+    /// end of the list.
     pub asks: usize,
     /// The id of the question whose answer is displayed until the presenter continues.
     pub told: Option<String>,

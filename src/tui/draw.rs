@@ -29,13 +29,15 @@ pub fn put_line(buffer: &mut Buffer, area: Rect, y: u16, line: &Line<'_>) {
     }
 }
 
-/// Writes lines from the top of `area`. A row that continues a word of a command starts at the left
-/// edge of the screen, so that the command still runs if the margin is copied with it.
+/// Writes lines from the top of `area`. If a command is broken in the middle of a word, the next
+/// row starts at the left edge of the screen instead of the margin. Otherwise, copying the command
+/// would copy the margin's spaces into that word.
 pub fn put_lines(buffer: &mut Buffer, area: Rect, lines: &[Line<'_>]) {
     let mut place = area;
     for (line, y) in lines.iter().zip(area.top()..) {
         if line.style.bg.is_some() && y < area.bottom() {
-            // A command's box includes the margin, because a row of the command may start there.
+            // Extend a command's box over the margin, because a continuation row of the command may
+            // start in the margin.
             fill(buffer, Rect { x: 0, y, width: area.right(), height: 1 }, line.style);
         }
         put_line(buffer, place, y, line);

@@ -16,7 +16,8 @@ use super::theme::Paint;
 use super::width::{clip, columns};
 use super::wrap::wrap;
 
-/// The columns reserved for other keys beside the presenter's key.
+/// In presentation mode, the number of columns that are reserved for other keys next to the
+/// description of PgDn.
 const BESIDE: usize = 45;
 
 /// Draws the row. It is highlighted after Esc.
@@ -63,8 +64,9 @@ pub fn draw(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// Returns the key that leads back to the shell, with its description. The first Esc may be taken
-/// as the prefix of another key, so two presses may be needed.
+/// Returns the key that leads back to the shell, with its description. A single Esc can be mistaken
+/// for the prefix of the next key, so the result is "Esc Esc" unless Esc was just pressed or a
+/// confirmation is pending.
 fn back(scene: &Scene<'_>) -> (String, String) {
     (
         if scene.ui.escaped || scene.ui.again.is_some() { "Esc" } else { "Esc Esc" }.to_owned(),
@@ -115,8 +117,8 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
             if ui.moment.is_some() {
                 return history_keys(scene, esc("short-shell"));
             }
-            // While a node is selected, make space for the keys that act on it. Presentation mode
-            // has no hints.
+            // While a node is selected, make space for the keys that act on it. Omit the hint key
+            // in presentation mode, which has no hints.
             let step: &[Verb] = match ui.passed() {
                 _ if ui.node.is_some() => &[],
                 _ if ui.playground.is_some() => &[Verb::Freeze, Verb::Reset],
@@ -161,7 +163,7 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
                     ),
                 ),
             };
-            // Suggest a larger font only until the presenter first advances.
+            // Suggest a larger font only until the presenter presses PgDn for the first time.
             let is_new = ui.hall.as_ref().is_some_and(|hall| hall.pressed == 0);
             let larger = (ui.size.1 > 32 && is_new).then(|| ("Ctrl +", scene.tr("short-larger")));
             let keys = [next, ("Esc", scene.tr("short-keys")), ("PgUp", scene.tr("verb-time"))];
@@ -217,7 +219,7 @@ fn keys_now(scene: &Scene<'_>) -> Vec<(String, String)> {
     }
 }
 
-/// Describes what the presenter's key will do.
+/// Describes what the presenter's key (PgDn) will do.
 fn describe_next(scene: &Scene<'_>, next: Option<Next>) -> String {
     let id = match next {
         Some(Next::Line(line)) => return line,

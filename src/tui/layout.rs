@@ -3,8 +3,9 @@
 //! The guide is on the left, the diagram on the right and the shell below. The timeline separates
 //! the panes that can be rewound from the shell, which cannot. The shell has at least 80 columns if
 //! the terminal does. Below 120 columns the guide shows only the next action, in two rows or as
-//! many as a question needs. From 150×42, a second pane appears beside the diagram if a third is
-//! available for the corner.
+//! many as a question needs. From 120 columns, another pane fills the corner to the right of the
+//! shell. From 150×42, one more pane appears beside the diagram, provided that at least three panes
+//! have something to show.
 //!
 //! | terminal | above the timeline | timeline | below |
 //! |---|---|---|---|
@@ -13,8 +14,8 @@
 //! | 160×45 | guide 46×27; diagram 69×27; pane 43×27 | 2 | shell 100×14; pane 59×14 |
 //! | presentation | diagram, with caption and question | 1 | shell, 4 rows (8 without nodes) |
 //!
-//! A long guide beside a storage diagram is wider than this. From 150×42 the playground shows all
-//! of its diagrams instead of a guide.
+//! Beside a storage diagram, a guide with a long text can be wider than the table says. From 150×42
+//! the playground shows all of its diagrams instead of a guide.
 
 use ratatui::layout::Rect;
 
@@ -115,7 +116,7 @@ fn narrow(ui: &Ui, world: &World, all: Layout, pane: PaneId) -> Layout {
     Layout { guide, panes: vec![(pane, picture)], eras, shell, ..all }
 }
 
-/// Lays out presentation mode, which shows only what the back of a lecture hall can read.
+/// Lays out presentation mode, which shows only what can be read from the back of a lecture hall.
 fn hall((width, height): (u16, u16), pane: PaneId, shell: u16) -> Layout {
     let (body, keys) = split(Rect { x: 0, y: 0, width, height }, height - 1);
     let (picture, rest) = split(body, body.height - 1 - shell);
@@ -123,8 +124,9 @@ fn hall((width, height): (u16, u16), pane: PaneId, shell: u16) -> Layout {
     Layout { keys, body, panes: vec![(pane, picture)], eras, shell, ..Layout::default() }
 }
 
-/// Returns the width of the guide in the upper part of the screen. If the guide does not fit, it
-/// takes the columns that a storage diagram can spare. The Raft diagram cannot spare any columns.
+/// Returns the width of the guide in the upper part of the screen. If the guide's text does not fit
+/// at the normal width, the guide is widened by as many columns as a storage diagram can spare. The
+/// Raft diagram cannot spare any columns.
 fn guide_width(ui: &Ui, world: &World, main: PaneId, upper: Rect) -> u16 {
     if ui.playground.is_some()
         || !matches!(main, PaneId::Union | PaneId::Volume | PaneId::Container)

@@ -17,8 +17,8 @@ pub(crate) const ID: &str = "free-playground";
 pub struct Playground {
     /// The main pane.
     pub focus: PaneId,
-    /// The sequence number and time of the last event before the user opened the playground this
-    /// time.
+    /// The sequence number and time of the last event before the user's current visit to the
+    /// playground.
     pub since: (u64, u64),
 }
 
@@ -58,10 +58,12 @@ impl Playground {
         self.focus = tabs[(current + 1) % tabs.len()].0;
     }
 
-    /// Switches to the diagram of whatever the user touched in `event`.
+    /// Switches to the diagram that shows the node, file or container that the user acted on in
+    /// `event`.
     pub(super) fn follow(&mut self, world: &World, event: &Event) {
         let Some(touched) = subject(world, event).map(PaneId::of) else { return };
-        // The logs are a view of Raft, and the container diagram includes the storage it writes to.
+        // Do not switch if the current pane already shows the subject. The log pane shows Raft, and
+        // the container diagram includes the storage that the containers write to.
         let is_shown = match self.focus {
             PaneId::Log => touched == PaneId::Cluster,
             PaneId::Container => matches!(event.what, What::Union(_) | What::Volume(_)),

@@ -59,8 +59,8 @@ impl Ui {
         let offer = self.offer();
         let first =
             self.first(world, lesson, if let Some(Offer::Line(line)) = &offer { line } else { "" });
-        // Reveal an answer only while the state of the world demonstrates that answer: not before
-        // the commands have run, and not after their effect was undone.
+        // Reveal an answer only while the audience can see it in the diagram: not before the
+        // commands have run, and not after their effect was undone.
         let done = lines.iter().filter(|line| line.done).count();
         let is_demonstrated =
             |truth: &&Truth| truth.plain || lesson.holds || (1..lines.len()).contains(&done);
@@ -78,7 +78,8 @@ impl Ui {
             }
             (Phase::Stuck(_), _) => Next::Wish(Wish::Skip),
             (Phase::Showing, _) => Next::Wait("guide-showing"),
-            // A command that is waiting while time is frozen never finishes.
+            // A command that is waiting while time is frozen would never finish, so offer to
+            // interrupt it.
             (Phase::Acting, _)
                 if self.shell.runs() && world.frozen && self.now > hall.ended + NOTES =>
             {
@@ -89,8 +90,8 @@ impl Ui {
             (Phase::Acting, _) if self.now < hall.ended + NOTES => Next::Wait("hall-notes"),
             (Phase::Acting, _) if first.is_some() => Next::Line(first.unwrap_or_default()),
             (Phase::Acting, _) if !lesson.holds && Self::is_outdated(world, lesson) => {
-                // If no command has run yet, the commands will refer to the next leader, so wait
-                // until one is elected.
+                // The leader has changed. If no command has run yet, the commands will be updated
+                // to name the new leader, so wait until one is elected.
                 if done == 0 && self.now < hall.ended + EFFECT_TIMEOUT {
                     Next::Wait("hall-notes")
                 } else {
@@ -107,7 +108,8 @@ impl Ui {
                 next.map_or(Next::End, |next| Next::Lab(next.lab.id.clone()))
             }
             (_, Some(Offer::Wait(why @ ("check-running" | "guide-preparing")))) => Next::Wait(why),
-            // Offer the restart here, because a presentation remote has no other key.
+            // Let PgDn restart the step, because a presentation remote cannot send the usual keys
+            // for a restart.
             _ if lesson.mistake.is_some() => Next::Wish(Wish::Undo),
             _ if hall.missed => Next::Wish(if hall.again { Wish::Skip } else { Wish::Undo }),
             _ if !lesson.holds && self.now < hall.ended + EFFECT_TIMEOUT => {

@@ -60,8 +60,9 @@ enum Mail {
     Lesson(u64),
 }
 
-/// Starts a thread that sends SIGHUP to this process when the terminal hangs up. The kernel signals
-/// only the terminal's own session, and under `su -c` the screen runs in a different session.
+/// Starts a thread that sends SIGHUP to this process when the terminal hangs up. This is needed
+/// because the kernel sends SIGHUP only to the session that owns the terminal, and under `su -c`
+/// the screen runs in a different session.
 pub(super) fn hang_up_with_the_terminal() {
     std::thread::spawn(|| {
         let stdin = std::io::stdin();
@@ -71,7 +72,8 @@ pub(super) fn hang_up_with_the_terminal() {
     });
 }
 
-/// A lab that is restarted immediately in presentation mode. Leaving this lab exits the program.
+/// A lab to open at start-up, from its beginning and in presentation mode. Leaving this lab exits
+/// the program.
 pub struct Demo {
     pub lab: String,
     /// The step to start at, if not the first.
@@ -528,7 +530,8 @@ fn watch(client: &Client, opening: u64, mail: UnboundedSender<Mail>) -> io::Resu
         // Dropping the sender wakes the waiting thread.
         drop(tell.take());
     })?;
-    // The shell starts in its previous directory, which is in the snapshot.
+    // Wait for the snapshot, because it contains the previous working directory, in which the shell
+    // must start.
     let _ = first.recv_timeout(std::time::Duration::from_secs(10));
     Ok(())
 }

@@ -18,8 +18,8 @@ pub struct Scene<'a> {
     pub now: u64,
     /// The recent messages and clocks at that time.
     pub pulse: &'a Pulse,
-    /// Whether the user chose an earlier moment. This is false when the diagram slows down by
-    /// itself.
+    /// Whether the user rewound to an earlier moment. This is false when the diagram lags behind
+    /// only because it is showing a key moment in slow motion.
     pub past: bool,
     /// The state of the screen.
     pub ui: &'a Ui,
@@ -55,8 +55,8 @@ impl<'a> Scene<'a> {
         self.past && !self.ui.replay
     }
 
-    /// Returns the sequence number and time of the last event before the user took control in this
-    /// step.
+    /// Returns the sequence number and time of the last event of this step's setup, after which the
+    /// user took control.
     pub fn begun(&self) -> (u64, u64) {
         if let Some(playground) = self.ui.playground {
             return playground.since;

@@ -24,8 +24,8 @@ use crate::i18n::Texts;
 /// The minimum width at which the guide is beside the diagram.
 pub const WIDE: u16 = 120;
 
-/// How long a notice stays visible for each column of its text, in microseconds. A short notice is
-/// treated as 60 columns long.
+/// A notice stays visible for this many microseconds per column of its text. A notice of fewer than
+/// 60 columns stays as long as one of 60 columns.
 const NOTICE: u64 = 100_000;
 
 /// The state of the screen.
@@ -82,7 +82,8 @@ pub struct Ui {
     pub past: Past,
     /// The earlier moment that is displayed.
     pub moment: Option<Moment>,
-    /// The moment that was displayed until the last key press returned the screen to the present.
+    /// The earlier moment that was displayed just before the last key press returned the screen to
+    /// the present.
     pub left: Option<Moment>,
     /// The running playback, if any.
     pub plays: Option<Play>,
@@ -93,8 +94,8 @@ pub struct Ui {
     /// Whether a command has finished but the session has not evaluated it yet. No command is
     /// suggested until the evaluation is done.
     pub unjudged: bool,
-    /// Keys whose processing is deferred. While a step is being prepared, these are Enter and every
-    /// key after it. During a check, a digit is deferred.
+    /// Keys that are buffered and handled later. While a step is being prepared, Enter and every
+    /// key after it are buffered. While a check is running, a digit is buffered.
     pub waits: Vec<KeyEvent>,
     /// The command that the screen is typing for the user.
     pub typing: Option<Typing>,
@@ -225,8 +226,8 @@ impl Ui {
             Outcome::AsSaid(_) => 5,
         };
         if let Some(hall) = &self.hall {
-            // Ask every question before any command runs. After that, show the first question whose
-            // answer is known.
+            // In presentation mode, first go through all the questions, before any command runs.
+            // After that, show the first question whose answer is known.
             let open = || {
                 (0..questions.len())
                     .filter(|at| !matches!(questions[*at].outcome, Outcome::AsSaid(_)))
@@ -271,7 +272,7 @@ impl Ui {
         self.question().filter(|question| !matches!(question.outcome, Outcome::NotYet(_)))
     }
 
-    /// Returns whether any question of this step is not yet confirmed as correctly answered.
+    /// Returns true unless every question of this step has an answer that is confirmed to be right.
     pub fn wonders(&self) -> bool {
         let questions = self.lesson.iter().flat_map(|lesson| lesson.questions(self.texts.lang()));
         !self.passed()

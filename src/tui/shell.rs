@@ -1,8 +1,8 @@
 //! The terminal emulator of the shell pane. It turns the shell's output into cells and keys into
 //! bytes. The driver owns the PTY itself.
 //!
-//! The shell is bash with a custom start file (see [`words`]). Its prompt marks where input begins
-//! and reports the result of each command.
+//! The shell is bash with a custom start file (see [`words`]). Its prompt emits escape sequences
+//! (OSC 133 marks) that show where input begins and report the result of each command.
 
 mod full_width;
 mod marks;
@@ -211,10 +211,11 @@ impl Shell {
         !self.unheard && self.prompt().is_some_and(|typed| typed.is_empty())
     }
 
-    /// Returns whether the next key would be the first character of a command line. Returns false
-    /// shortly after
-    /// another key, because a fast typist is ahead of the echo and other output can be mistaken for
-    /// the echo. Returns true before the first prompt appears.
+    /// Returns whether the next key would be the first character of a command line. This is also
+    /// true before the first prompt appears.
+    ///
+    /// Returns false for a short time after each key. That key may not have been echoed yet, so the
+    /// prompt can look empty although the user is in the middle of a word.
     pub fn begins(&self, now: u64) -> bool {
         let starts =
             !self.touched && self.screen().is_some_and(|screen| screen.contents().is_empty());

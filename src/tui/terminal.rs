@@ -92,9 +92,9 @@ impl Screen {
     }
 }
 
-/// Marks the second cell of each wide character, so that the cell differs from any later content
-/// and is redrawn. A terminal clears both cells when one is overwritten, but ratatui does not
-/// account for that.
+/// Marks the second cell of each wide character, so that ratatui always sees that cell as changed
+/// and redraws it when the character is replaced. This is needed because a terminal clears both
+/// cells of a wide character when one is overwritten, and ratatui does not account for that.
 fn mark_halves(buffer: &mut Buffer) {
     for i in 1..buffer.content.len() {
         let before = buffer.content[i - 1].symbol();

@@ -25,7 +25,8 @@ use super::screen_state::{Matter, Place, Ui, Whole};
 
 use super::theme::Paint;
 
-/// The maximum time between two letters of one word, in microseconds.
+/// Two letters that are typed within this many microseconds of each other are assumed to belong to
+/// one word.
 const WORD: u64 = 1_000_000;
 
 /// Applies one action and returns its effects. Any event in the action is already applied to
@@ -96,7 +97,8 @@ pub fn update(ui: &mut Ui, world: &World, action: Action) -> Vec<Effect> {
             if !typed.is_empty() {
                 ui.unjudged = true;
                 demo::entered(ui);
-                // The start of gluster's output matters most, and an audience cannot scroll.
+                // In a storage lab, scroll back to the start of the command's output. The first
+                // lines of gluster's output matter most, and the audience cannot scroll.
                 if ui.hall.is_some() && world.raft.nodes.is_empty() {
                     ui.shell.scroll(isize::try_from(ui.shell.gone()).unwrap_or(0));
                 }
@@ -141,9 +143,10 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     let is_letter = matches!(key.code, KeyCode::Char('a'..='z')) && key.modifiers.is_empty();
     let begins = ui.lent && is_letter && !ui.shell.is_whole_screen();
     if begins && (ui.again.is_some() || menu::find(ui, key).is_none()) {
-        // The user is typing a word for the shell, so send the word's first letter to the shell
-        // too. If the user paused, they have read the confirmation prompt and are starting a new
-        // word.
+        // The user seems to be typing a word for the shell, so leave the Esc menu. If the previous
+        // letter was taken as a menu key and opened a confirmation prompt, send that letter to the
+        // shell too. Do not send it if the user paused in between, because then they have read the
+        // prompt and are starting a new word.
         (ui.lent, ui.page) = (false, None);
         let word = ui.again.take().filter(|(_, _, asked)| ui.now < asked + WORD);
         let first = word.map_or_else(String::new, |(verb, ..)| keys::key_of(Where::Menu, verb));
@@ -152,8 +155,8 @@ fn key(ui: &mut Ui, world: &World, mut key: KeyEvent) -> Vec<Effect> {
     }
     let left = ui.left.take().filter(|_| key.code == KeyCode::Char('y') && ui.shell.begins(ui.now));
     if left.is_some() {
-        // If the user presses `y` right after returning to the present, explain the moment that was
-        // displayed before.
+        // If the user presses `y` (the key for the "why" page) right after returning to the
+        // present, explain the moment that was displayed before.
         (ui.moment, ui.lent) = (left, true);
     }
     if !ui.lent {
@@ -265,7 +268,8 @@ fn lesson(ui: &mut Ui, world: &World, new: Arc<View>) {
         }
         (!passed).then_some(Matter::Reason)
     } else if old.returned(lang).is_none() && new.returned(lang).is_some() {
-        // Check this first: restored answers would otherwise look like new ones.
+        // Test for a student who has returned first, because their restored answers would otherwise
+        // look like new answers.
         Some(Matter::Returned)
     } else if new.mistake(lang).is_some_and(|said| old.mistake(lang) != Some(said)) {
         Some(Matter::Reason)

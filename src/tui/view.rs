@@ -79,8 +79,8 @@ pub fn view(world: &World, ui: &Ui, frame: &mut Frame<'_>) {
     }
 }
 
-/// Repositions the cursor after each character of ambiguous width and redraws the next cell,
-/// because some terminals give such characters two columns.
+/// Works around characters of ambiguous width, which some terminals draw two columns wide. After
+/// each such character, moves the cursor explicitly to the next cell and redraws that cell.
 fn place(buffer: &mut Buffer) {
     for i in 0..buffer.content.len() {
         let symbol = buffer.content[i].symbol();

@@ -51,7 +51,8 @@ impl Picture {
         self.containers.entry(name.into()).or_default().apply(happening);
     }
 
-    /// Returns true if `names` are exactly the known containers, apart from running ones.
+    /// Returns true if the state already matches `names`, the containers that exist on disk. A
+    /// running container may be missing from `names`.
     pub fn has(&self, names: &[Name]) -> bool {
         let is_expected =
             |(name, container): (&Name, &Container)| names.contains(name) || container.pid > 0;

@@ -19,8 +19,8 @@ use crate::union::{BranchInfo, reserved_names};
 use crate::volume::layout::Range;
 use crate::volume::xattr::{self, Pending};
 
-/// The largest number of files that are reported for a brick, and of entries that are reported for
-/// a union.
+/// `FILES` is the largest number of files that are reported for a brick. `NAMES` is the largest
+/// number of entries that are reported for a union.
 const FILES: usize = 300;
 const NAMES: usize = 100;
 /// A union's top directory is reported in full, and so is any directory with at most this many
@@ -71,7 +71,8 @@ pub struct File {
     pub known: bool,
     /// Whether it is a DHT link file, which only points to another brick.
     pub link: bool,
-    /// The pending counters for the replicas that missed changes, such as `gv0-client-2`.
+    /// The AFR pending counters, by the name of the replica that missed changes, such as
+    /// `gv0-client-2`.
     pub blame: Vec<(String, Pending)>,
     /// The contents, if the file is short and has pending counters. This lets the diagram show both
     /// versions of a split-brain.
@@ -279,8 +280,8 @@ fn names(branches: &[Branch]) -> Vec<UnionName> {
     found
 }
 
-/// The branches that contain a name, each with a flag for a directory, and the branches that
-/// contain a whiteout for it.
+/// Two lists for one name: the branches that contain the name, each with a flag that is true for a
+/// directory, and the branches that contain a whiteout for the name.
 type Holders = (Vec<(usize, bool)>, Vec<usize>);
 
 /// Merges one directory according to the rules of AUFS. The `here` argument lists the branches to

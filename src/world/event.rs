@@ -166,7 +166,8 @@ pub enum Process {
         /// For example `killed by SIGKILL` or `exited with 1`.
         how: String,
     },
-    /// How to restart the process in its current state when the world reopens.
+    /// The command line that recreates the process in its current state, for use when the world
+    /// reopens.
     Recipe(Recipe),
 }
 
@@ -176,8 +177,8 @@ pub struct Recipe {
     /// The machine, by its hostname.
     pub machine: Name,
     pub folder: String,
-    /// The command and its arguments. The command either becomes the process or returns once the
-    /// process is ready.
+    /// The command and its arguments. The command either runs as the process itself, or starts the
+    /// process in the background and exits once the process is ready.
     pub words: Vec<String>,
 }
 
@@ -246,8 +247,8 @@ pub fn lived<E: AsRef<Event>>(events: &[E]) -> impl Iterator<Item = &E> {
         match what {
             What::Closed => (is_away, is_back) = (true, true),
             What::Returned { .. } => is_away = false,
-            // Until the user's next command, the lab may freeze time to restore the previous
-            // leader.
+            // After reopening, the lab may freeze the clocks in order to restore the previous
+            // leader. Clock events are therefore filtered out until the user's next command.
             What::Command { by, .. } if by != "check" => is_back = false,
             _ => {}
         }

@@ -132,7 +132,8 @@ pub fn recall(dir: &Path, seq: u64) -> io::Result<Option<(World, Vec<Event>)>> {
     Ok(found)
 }
 
-/// Returns the length of the complete lines, so that no event is appended to a truncated line.
+/// Returns the length of the text up to the end of its last complete line. The file is cut to that
+/// length, so that a new event is never appended to a line that a crash left incomplete.
 fn complete_length(text: &[u8]) -> u64 {
     text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end as u64 + 1)
 }

@@ -29,8 +29,8 @@ const SIZE_LIMIT: u64 = 64 << 20;
 pub fn write(client: &Client, until: Option<u64>, whole: bool, file: impl Write) -> io::Result<()> {
     let mut start = since(client, until)?.0;
     let (end, from) = (start.seq, start.at.saturating_sub(MINUTE));
-    // A snapshot holds only the most recent events, so finding the start of the minute can take
-    // several steps.
+    // A snapshot holds only the most recent events. It may therefore take several snapshots, each
+    // earlier than the last, to find the start of the minute.
     let before = |world: &World| match world.recent.iter().find(|event| event.at >= from) {
         _ if whole => 1,
         first => first.map_or(world.seq, |first| first.seq.saturating_sub(1).max(1)),

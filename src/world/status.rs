@@ -1,4 +1,5 @@
-//! The world as one JSON object, for `lab status --json`. Fields may be added but never change.
+//! The world as one JSON object, for `lab status --json`. Later releases may add fields, but will
+//! not change existing ones.
 
 use serde_json::{Value, json};
 

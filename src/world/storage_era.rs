@@ -3,8 +3,9 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of periods kept, and the minimum length of one in microseconds. A shorter
-/// period is a transition and is merged into the next.
+/// `MOST` is the maximum number of periods that are kept. `LEAST` is the minimum length of a
+/// period, in microseconds. A shorter period is only a transition, and is merged into the next
+/// period.
 const MOST: usize = 100;
 const LEAST: u64 = 1_000_000;
 
@@ -24,8 +25,9 @@ pub struct StorageEra {
 pub enum Storage {
     /// There was no started volume and no union.
     Nothing,
-    /// `up` of `all` bricks were running in the worst replica set, or in the whole volume if it is
-    /// not replicated.
+    /// A started volume. The `up` field is the number of running bricks, and `all` is the total
+    /// number of bricks. For a replicated volume, both numbers refer to the replica set with the
+    /// fewest running bricks.
     Volume { name: String, up: usize, all: usize, replicated: bool },
     /// The paths and permissions of the branches, topmost first.
     Union(Vec<(String, String)>),

@@ -100,10 +100,11 @@ pub enum Ask {
     Speed(f64),
     /// Stops (`true`) or restarts (`false`) the clock. The answer is null.
     Freeze(bool),
-    /// While frozen, advances the clock by one tick on behalf of this command. The answer is null.
+    /// Advances a frozen clock by one tick. The value is the id of the command to record as the
+    /// cause. The answer is null.
     Tick(Option<EventId>),
-    /// While frozen, advances the clock until the timer expires, on behalf of this command. The
-    /// answer is null.
+    /// Advances a frozen clock until the timer expires. The value is the id of the command to
+    /// record as the cause. The answer is null.
     Timer(Option<EventId>),
     /// Routes the messages for the peer `to` (`*` for all peers) through the address `via`, or
     /// directly if `via` is `None`. No message in flight is lost. The answer is null, and is sent

@@ -52,8 +52,8 @@ pub struct World {
     /// The processes that could not be restarted when the world last reopened, each with the
     /// reason.
     pub lost: BTreeMap<Name, String>,
-    /// The processes and containers at the time the world was closed. This is `Some` until they are
-    /// restored.
+    /// The processes and containers at the time the world was closed. This is `None` again once
+    /// they have been restored.
     pub left: Option<Left>,
     /// The link rules and the messages in flight.
     pub links: Links,
@@ -393,9 +393,9 @@ impl World {
         }
     }
 
-    /// Returns the timestamp that determines an event's position in time order. A peer can notice
-    /// that a process has exited slightly before the keeper does, but the exit must still come
-    /// first.
+    /// Returns the timestamp by which an event is sorted. The keeper can notice a process's exit
+    /// slightly later than the process's peers do. The timestamps are therefore adjusted, so that
+    /// the exit comes before the events in which the peers report it.
     fn noticed(&self, event: &Event) -> u64 {
         let now = self
             .recent
@@ -441,9 +441,11 @@ impl World {
         self.container.closed();
     }
 
-    /// Returns the state to restore. A process that exited just before the world closed is assumed
-    /// to have ended with the world, unless the user typed `kill`. Containers report their own
-    /// stop.
+    /// Returns the state to restore when the world reopens.
+    ///
+    /// A process that exited just before the world closed is assumed to have been ended by the
+    /// closing, and will be restarted. This does not apply if the user had just typed `kill`. It
+    /// also does not apply to containers, which report an event of their own when they are stopped.
     fn as_left(&self) -> Left {
         let mut processes = self.processes.clone();
         let last = self.recent.back().map_or(0, |event| event.at);

@@ -31,7 +31,7 @@ run-ended = The world and all its processes have ended. You are back on the host
 run-given-away = Some files here now belong to a user that exists only in the world, so you cannot delete them. To take them back, run: terrarium run -- chown -hR root .
 run-hello = You are root in a private world. The only host folder that the world can write to is { $folder }
 run-hello-private = You are root in a private world. It cannot write to any host folder.
-run-hello-passing = `lab help` lists the commands that control the world. `exit` ends the world and discards its own files.
+run-hello-passing = `lab help` lists the commands that control the world. `exit` ends the world and discards its own files (those that exist only inside it).
 run-hello-kept = `lab help` lists the commands that control the world. `exit` ends the world and saves it as { $name }.
 enter-hello-apart = You are root in the world { $name }. It cannot write to any host folder.
 enter-hello = You are root in the world { $name }. The only host folder that it can write to is { $folder }
@@ -76,7 +76,7 @@ help-moment-examples =
       terrarium moment why.moment           save to this file
       terrarium demo --from why.moment      replay it on any machine
 
-    On the screen, press Esc m. If you have rewound, the file ends at that point. It contains the events and typed commands of that minute.
+    On the screen, press Esc m. The file contains the events and typed commands of the last minute. If you have rewound the screen, it contains the minute before the point that you are viewing.
 help-worlds-examples =
     Examples:
       terrarium worlds                     list running and saved worlds

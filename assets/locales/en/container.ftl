@@ -57,7 +57,7 @@ container-still-mounted = { $value } is still mounted; unmount it first with `um
 container-has-clones = these snapshot clones use this container's files: { $value }. Destroy them first
 container-has-snapshots = the container has snapshots; `lxc-destroy -s -n { $value }` removes them too
 container-no-snapshot = there is no snapshot `{ $value }`; `lxc-snapshot -n { $name } -L` lists them
-container-mixed-backends = the original container uses { $value }, so its clone must too; use `-B { $value }`
+container-mixed-backends = the original container uses { $value }, so its clone must use the same backing store; use `-B { $value }`
 container-no-terminal = that terminal is in use or does not exist; choose one from 0 to { $value } with `-t`
 container-escape-key = `{ $value }` is not a letter; use, for example, `-e b` for Ctrl+b
 container-set-var = `{ $value }` is not of the form NAME=VALUE
@@ -100,7 +100,7 @@ container-oci-outside = the image refers to { $value }, which is not a regular f
 container-oci-json = the image is damaged: { $value }: { $why }
 container-oci-digest = the image is damaged: { $value } should have the digest { $stated } but has sha256:{ $computed }; save it again
 container-oci-variable = the image sets the variable `{ $value }`, which is not of the form NAME=VALUE
-container-oci-user = warning: the image names the user `{ $value }`, but its program runs as root; set lxc.init.uid to change that
+container-oci-user = warning: the image names the user `{ $value }`, but the container's program runs as root; set lxc.init.uid to change that
 container-oci-made = { $layers ->
         [one] The image's layer is a read-only branch
        *[other] The image's { $layers } layers are read-only branches

@@ -231,7 +231,7 @@ report-copy-kept = { $file } may have been edited, so it was kept and the new co
 report-hand-in = To hand in your report, run `terrarium submit`, which adds your evidence.
 report-to-write = You have written { $n } of { $of } essays. `terrarium explain` lists the essays, and `terrarium explain LAB` opens one in your editor.
 report-nobody = The report has no name on it. Add yours with: terrarium report --name NAME
-report-no-file = { $path } does not exist. FILE is a submission to read; for your own report, run `terrarium report` without it.
+report-no-file = { $path } does not exist. The FILE argument names a submission to read. To write your own report, run `terrarium report` with no file.
 report-unreadable = { $path }: { $why }
 report-unknown-labs = These labs are not loaded: { $labs }. Their evidence and essays are part of the submission, but are missing from the report's pages. To show these labs, use the course file or set TERRARIUM_LABS.
 report-damaged-log = { $n } { $n ->
@@ -277,7 +277,7 @@ submit-too-large = the submission would be larger than the limit of { $limit }; 
 submit-docx = Editable Word copy: { $file }
 submit-pdf = PDF copy: { $file }
 submit-no-pdf = No PDF copy: { $why }
-submit-written = Hand in { $file }. Only this HTML file is graded, so do not edit it. Add the Word or PDF copy if your teacher asks for one.
+submit-written = Hand in { $file }. Only this HTML file is graded, so do not edit it. Also hand in the Word or PDF copy if your teacher asks for one.
 
 # `terrarium course`.
 course-is = You have joined as { $who }.
@@ -286,7 +286,7 @@ course-no-number = `{ $number }` is not a student number, because it has no digi
 course-no-key = the course key is empty; ask your teacher for the course file or key
 course-key = The course key is `{ $key }`. Check that it matches the key from your teacher; otherwise your submission will be flagged.
 course-none = You have not joined a course. Run `terrarium course join KEY NUMBER --name NAME`, where KEY is the course file or key from your teacher.
-course-begun = You started these labs before joining, so they do not use the values generated for you, and your teacher will see that: { $labs }. To use your own values, restart each lab (Esc x, then Enter) and repeat its steps.
+course-begun = You started these labs before joining, so they do not use the values generated for you: { $labs }. Your teacher will see this when grading. To use your own values, restart each lab (Esc x, then Enter) and repeat its steps.
 course-file-invalid = { $path }: { $why }
 course-file-extension = the name of a course file must end in .yaml, but { $path } does not
 course-file-newer = it has schema { $found }, but this release reads only schema 1; upgrade Terrarium
@@ -296,7 +296,7 @@ course-file-no-key = `key` is empty; set it to any word
 course-file-no-labs = `labs` is empty; list at least one lab, or remove the field
 course-file-no-folder = { $folder } is not a folder with a lab.yaml. Students need the file that `terrarium course pack` prints, which includes the labs
 course-file-pattern = `file_name: { $pattern }` has an unknown placeholder; use {"{number}"}, {"{name}"} or {"{class}"}
-course-file-name = the lab `{ $lab }` needs an id and file names that consist of letters, digits, `-`, `_` and `.`
+course-file-name = the id and the file names of the lab `{ $lab }` must be non-empty and contain only letters, digits, `-`, `_` and `.`
 course-file-twice = the lab `{ $lab }` is listed twice
 course-file-weight = the weight of `{ $lab }` must be between 0 and 10000
 course-file-unknown-lab = there is no lab `{ $lab }`; the labs are { $labs }
@@ -361,7 +361,7 @@ doubt-number = { $file } has the same number but a different name; ask whose num
 doubt-another = submitted the work of { $of }; ask the student
 doubt-says = the page names { $who }, but the evidence names someone else
 doubt-page = the page was edited; `terrarium report FILE` regenerates it from the evidence
-doubt-edition = done with another version of these labs, and the work fails the checks in your version: { $labs }. Grade with the old lab files, or decide yourself
+doubt-edition = done with another version of these labs, and the work fails the checks in your version: { $labs }. Grade with the old lab files, or assign the points yourself
 doubt-unknown_lab = contains only work on unknown labs: { $labs }. Grade with the course file, or set TERRARIUM_LABS
 doubt-extra_lab = also contains work on unknown labs, which was not graded: { $labs }
 doubt-missing = submitted nothing
@@ -445,4 +445,4 @@ help-grade-examples =
 
     The course file says which labs are graded. If you give a course key and no --lab, each of the seven standard labs is graded if it appears in any submission. With a single submission, all seven are graded.
 
-    The hashes detect evidence that was edited by hand, but not a student who recomputes them, and no file shows who was at the keyboard. --csv lists questions to ask each student about their own run. Include earlier submissions to detect copies of them.
+    The hashes reveal evidence that was edited by hand, unless the student also recomputed the hashes. No file can show who was at the keyboard. --csv lists questions to ask each student about their own run. Include earlier submissions to detect copies of them.

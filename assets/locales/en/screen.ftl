@@ -591,11 +591,11 @@ playground-raft =
 playground-union =
     /mnt/union merges three directories, called branches: /srv/upper (writable), /srv/middle and /srv/lower.
 
-    Changing a read-only file copies it up:
+    Changing a file from a read-only branch copies it up:
 
     `echo more >> /mnt/union/notes`
 
-    Deleting one creates a whiteout, a marker that hides it:
+    Deleting such a file creates a whiteout, a marker that hides it:
 
     `rm /mnt/union/readme`
     `ls -A /srv/upper`

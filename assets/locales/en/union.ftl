@@ -22,7 +22,7 @@ union-bad-index = the branch index must be between 0 and { $last }
 union-read-only-fs = { $path } is on a read-only file system and cannot be rw; use =ro
 union-not-a-branch = { $path } is not a branch of this union; `lab union` lists the branches
 union-last-branch = { $path } is the last branch and cannot be removed; unmount the union instead
-union-not-writable = cannot write to { $path }: { $why }; use =ro
+union-not-writable = cannot write to { $path }: { $why }; use =ro to make this branch read-only
 union-overlap = { $path } overlaps the branch { $other }; choose directories that do not contain each other
 union-writable-root = / contains the other branches, so it must be read-only; use /=ro
 union-duplicate-branch = { $path } is already a branch; list each directory once

@@ -10,7 +10,7 @@ folder-hidden = 它位于主目录的隐藏目录中
 folder-on-path = 它在 PATH 中
 folder-has-mounts = 它包含挂载点
 folder-has-state = Terrarium 自己的数据存放在那里
-folder-open-to-others = 你是 root，而其他用户也能进入它
+folder-open-to-others = 你是 root，而其他用户也能进入该目录
 folder-no-id-mapping = 你是 root，而它所在的文件系统不支持 ID 映射挂载
 
 # Opening and joining worlds
@@ -28,7 +28,7 @@ run-sees = 世界中的任何程序都能读取 { $folder }，包括其中的密
 run-forgets = { $folder } 所在的文件系统无法保存对 /etc 和 /var 的改动，世界结束后这些改动会丢失。如需保留，请将 XDG_STATE_HOME 设为其他文件系统（如 ext4）上的目录。
 run-no-leader = 30 秒内未选出 leader；本机可能负载过高，请重试
 run-ended = 世界及其中的所有进程已结束，现已回到宿主机。
-run-given-away = 此处有些文件属于世界中的用户，你无法删除它们。如需取回，请运行：terrarium run -- chown -hR root .
+run-given-away = 此目录中有些文件的属主只存在于世界中，因此你无法删除。如需改回属主，请运行：terrarium run -- chown -hR root .
 run-hello = 你现在是一个独立世界中的 root。这个世界唯一能写入的宿主机目录是 { $folder }
 run-hello-private = 你现在是一个独立世界中的 root。这个世界不能写入宿主机的任何目录。
 run-hello-passing = `lab help` 列出控制世界的命令。`exit` 结束世界，并丢弃世界内部的文件。
@@ -58,7 +58,7 @@ moment-inside = 在这里保存的文件只会留在实验环境中；请按 Esc
 moment-damaged = 文件的一部分无法读取，可能已损坏，或由其他版本的 Terrarium 生成。
 
 # Help
-cli-about = 在终端里运行、观察和破坏一个分布式系统。
+cli-about = 在终端里运行和观察分布式系统，并向它注入故障。
 cli-commands = 命令（均支持 --help）：
 cli-no-command = 没有“{ $word }”命令；`terrarium --help` 可列出所有命令
 cli-bench-moved = 基准测试现已改为在源码目录中用 `cargo bench` 运行，例如 `cargo bench --bench volume`
@@ -75,17 +75,17 @@ help-run-examples =
 help-run-nodes = 先启动 N 个 Raft 节点，选出 leader 后再运行命令
 help-run-seed = 世界的随机数种子 [默认：随机]
 help-run-world = 以此名称保存世界，或重新打开已保存的世界
-help-run-see = 允许世界以相同路径读取宿主机的这个目录；可多次指定
+help-run-see = 允许世界读取宿主机的这个目录（路径不变）；可多次指定
 help-run-write = 将 DIR 用作可写的工作目录，世界可以修改或删除其中的任何内容。如果你是 root 且其他用户能进入 DIR，留在其中的程序可能让他们获得 root 权限
 help-run-command = 命令及其参数 [默认：shell]
-help-moment = 将世界的最近一分钟保存为文件，供他人回放
+help-moment = 将世界中最近一分钟的事件保存为文件，供他人回放
 help-moment-examples =
     示例：
       terrarium moment                      保存为 terrarium-1.moment
       terrarium moment why.moment           保存到指定文件
       terrarium demo --from why.moment      在任意机器上回放
 
-    在实验界面中可按 Esc m。如果已经回退到过去，文件就在那一刻结束。
+    在实验界面中可按 Esc m。如果正在回看，文件只记录到所回看的时刻为止。
     文件包含这一分钟内的事件和输入的命令。
 help-moment-file = 要写入的文件
 help-moment-world = 有多个世界在运行时，指定其中一个

@@ -57,7 +57,7 @@ container-still-mounted = { $value } 仍处于挂载状态；请先用 `umount {
 container-has-clones = 以下快照克隆正在使用此容器的文件：{ $value }。请先删除这些克隆
 container-has-snapshots = 这个容器有快照；`lxc-destroy -s -n { $value }` 会连同快照一起删除
 container-no-snapshot = 没有快照 `{ $value }`；可以用 `lxc-snapshot -n { $name } -L` 列出快照
-container-mixed-backends = 原容器使用 { $value }，它的克隆也必须如此；请使用 `-B { $value }`
+container-mixed-backends = 原容器使用 { $value }，克隆必须使用相同的存储后端；请使用 `-B { $value }`
 container-no-terminal = 该终端正在使用或不存在；请用 `-t` 在 0 到 { $value } 中选择
 container-escape-key = `{ $value }` 不是字母；例如 `-e b` 表示 Ctrl+b
 container-set-var = `{ $value }` 不是 NAME=VALUE 的形式
@@ -79,7 +79,7 @@ container-image-made = 已用{ $tools ->
         [busybox] { " " }BusyBox{ " " }
        *[host] 宿主机自带的程序
     }构建一个仿照 { $value } 的小型镜像。
-    没有下载任何内容，它也不是完整的 { $value } 系统。
+    构建时没有下载任何内容，该镜像也不是完整的 { $value } 系统。
 container-ubuntu-user = 默认用户是 `ubuntu`，密码也是 `ubuntu`。
 container-no-template = 没有模板 `{ $value }`；可用的模板有：{ $templates }
 container-no-distribution = 世界中无法下载 `{ $value }`；可用的发行版有：{ $all }

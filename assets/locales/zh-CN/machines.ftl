@@ -6,7 +6,7 @@ sandbox-program-replaced = terrarium 程序在运行期间被替换了；请退�
 sandbox-world = 世界 { $name }
 sandbox-not-running = 它没有在运行；请用 `terrarium run --world { $name }` 打开
 sandbox-no-such-world = 它不存在；`terrarium worlds` 可以列出所有世界
-sandbox-directory-stream = 它是一个目录，会让世界访问到宿主机；请改用文件重定向
+sandbox-directory-stream = 它是一个目录，世界可能借此访问宿主机的文件；请改用文件重定向
 sandbox-no-id-mapping = 它所在的文件系统不支持 ID 映射挂载；请在其他文件系统上的文件夹中启动（{ $reason }）
 sandbox-cannot-migrate = 无法转换 { $folder } 中保存的世界；没有删除任何数据，下次启动时会重试
 sandbox-migration-leftover = 旧版本的部分文件与较新的文件冲突，已保留在 { $folder }。
@@ -55,7 +55,7 @@ systemctl-no-unit = 无法执行 { $verb } { $unit }：找不到单元 { $unit }
 systemctl-unknown-verb = 未知的命令 { $verb }。请参阅 `systemctl --help`。
 systemctl-glusterd-failed = glusterd 启动失败；请查看 /var/log/glusterfs/glusterd.log
 systemctl-bricks-start = 此单元不会启动 brick；请使用 `gluster volume start 卷名 force` 或 `systemctl restart glusterd`
-systemctl-built-in = 此服务内置于世界中，会继续工作
+systemctl-built-in = 此服务内置于世界中，无法停止
 systemctl-still-running = 服务在 { $seconds } 秒后仍在运行；请用 `kill -9` 结束它
 
 disk-formatted = { $device } 是用文件夹模拟的磁盘；现已清空，类型为 { $type }，大小为 { $size }。

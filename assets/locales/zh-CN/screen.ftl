@@ -5,7 +5,7 @@ app-tagline = 玻璃缸里的分布式系统
 list-empty = 正在加载实验
 list-failed = 以下实验无法加载：
 opening = 正在启动实验环境
-too-small = 终端是 { $size }，至少需要 60x20。
+too-small = 终端大小为 { $size }，至少需要 60x20。
 more = 还有 { $n } 行
 more-names = 还有 { $n } 项
 world-ended = 实验环境已停止，请重新打开实验。
@@ -17,7 +17,7 @@ clock-frozen = 时间已冻结
 pane-events = 事件
 
 guide-finished = 本实验已完成。按 Tab 返回列表，再按 R 生成报告。
-guide-finished-tell = 本实验已完成。按 Tab 返回列表，再按 E 撰写实验说明，按 R 生成报告。
+guide-finished-tell = 本实验已完成。按 Tab 返回列表，再按 E 回答思考题，按 R 生成报告。
 guide-preparing = 正在准备这一步
 guide-showing = 正在演示解法
 guide-stuck = 无法准备这一步的环境：{ $why }
@@ -96,7 +96,7 @@ container-starting = 启动中
 container-stopping = 停止中
 container-frozen = 已冻结
 container-own = 已写入 { $bytes }
-container-old-root = 启动早于根目录的挂载，因此看不到该挂载
+container-old-root = 根目录在启动后才挂载，容器看不到该挂载
 container-other-root = 正在写入 { $other } 的根目录
 container-old-mount = ✗ 启动后 { $source } 被重新挂载，容器看不到新的挂载
 container-nothing = 尚未写入内容
@@ -237,7 +237,7 @@ verb-redraw = 重绘屏幕
 verb-suspend = 挂起（用 fg 恢复）
 verb-back = 退出
 verb-open = 打开实验
-verb-tell = 撰写实验说明
+verb-tell = 回答思考题
 verb-report = 生成报告
 verb-up = 上移
 verb-down = 下移
@@ -282,7 +282,7 @@ short-back = 退出
 short-shell = 回到 shell
 short-whole = 恢复全部窗格
 short-open = 打开
-short-tell = 写说明
+short-tell = 思考题
 short-report = 报告
 short-down = 下移
 short-language = English
@@ -390,7 +390,7 @@ paper-found_leader = 节点收到当前 term 的 leader 发来的消息后，成
 paper-voted = 每个节点在一个 term 内只投一票，投给第一个日志不比自己旧的 candidate（Raft 论文 5.2、5.4.1）。
 paper-already_voted = { paper-voted }
 paper-stale_term = term 已过期的请求会被拒绝（Raft 论文 5.1）。
-paper-log_not_up_to_date = 最后一个条目的 term 较大的日志较新；term 相同时，较长的日志较新（Raft 论文 5.4.1）。
+paper-log_not_up_to_date = 先比较最后一个条目的 term，较大者较新；term 相同时，较长的日志较新（Raft 论文 5.4.1）。
 paper-refused = 只有前一个条目一致，follower 才接受新条目；否则 leader 会从更早的索引重试（Raft 论文 5.3）。
 paper-truncated = 与 leader 的日志冲突的条目会被删除（Raft 论文 5.3）。
 paper-committed = 当前 term 的条目复制到多数节点后，leader 提交该条目，随后通知 follower（Raft 论文 5.3、5.4.2）。
@@ -398,7 +398,7 @@ paper-committed = 当前 term 的条目复制到多数节点后，leader 提交�
 host-notice = 本机不允许使用命名空间（{ $reason }），因此实验直接在本机的独立回环地址上运行：n1 是 { $address }，其他节点依次递增。可用 `redis-cli -h { $address }` 连接 n1，`lab` 命令照常可用。运行 `terrarium doctor` 可查看如何启用命名空间。
 
 # 命令帮助与 Raft 图
-tell-nothing = 本实验不需要撰写说明。
+tell-nothing = 本实验没有思考题。
 help-demo = 以演示模式讲解一个实验
 help-demo-examples =
     示例：
@@ -411,7 +411,7 @@ help-demo-examples =
     按键盘或翻页笔上的 PgDn 前进，按 PgUp 回看。
 help-demo-lab = 实验名称或标题中的关键词；可用 `terrarium lab list` 查看所有实验
 help-demo-step = 从指定步骤开始：步骤序号，或标题中的关键词
-help-demo-notes = 显示另一个终端中正在进行的演示的讲稿；按 Ctrl-C 退出
+help-demo-notes = 显示讲稿（演示在另一个终端中进行）；按 Ctrl-C 退出
 help-demo-record = 把演示画面录制为 asciicast 文件，每一步带一个标记
 help-demo-from = 回放他人分享的片段或整堂课，无需启动实验环境
 help-screen = 打开交互界面：实验列表和实时图示
@@ -594,7 +594,7 @@ playground-volume =
     `echo hi > /mnt/gv0/new`
     `gluster volume heal gv0 info`
 
-    重新启动它，观察数据如何修复：
+    重启该服务器，观察数据如何修复：
 
     `lab start server2`
 playground-container =

@@ -71,7 +71,7 @@ pub(super) fn read(path: &Path, found: &mut dyn FnMut(Input)) {
     emit(name, contents, found);
 }
 
-/// Word files are zip archives too, but contain no submissions.
+/// Returns false for Word files, which are zip archives too but contain no submissions.
 fn may_be_archive(name: &str) -> bool {
     !is_companion(name)
 }
@@ -100,9 +100,9 @@ struct Unpacker<'a> {
 }
 
 impl Unpacker<'_> {
-    /// Passes on each entry of an archive. Archives inside it are opened if `is_outer` is true,
-    /// because students often zip their files. Returns false if the archive cannot be opened or
-    /// has no files.
+    /// Passes each entry of an archive to the callback. Archives inside the archive are opened if
+    /// `is_outer` is true, because students often zip their files. Returns false if the archive
+    /// cannot be opened or has no files.
     fn unpack(&mut self, name: &str, reader: impl Read + Seek, is_outer: bool) -> bool {
         let Ok(mut archive) = ZipArchive::new(reader) else { return false };
         let mut has_files = false;

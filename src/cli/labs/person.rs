@@ -6,8 +6,8 @@
 //! by killing the program).
 //!
 //! The screen must always accept correct work, never accept incorrect work, and always offer
-//! something to do. The right answers come from the lab, and the node names in those answers come
-//! from the progress file.
+//! something to do. The simulated student reads the right answers from the lab's files. If an
+//! answer is a node, the student looks up the node's name in the progress file.
 
 mod glass;
 
@@ -31,8 +31,8 @@ const PATIENCE: Duration = Duration::from_secs(120);
 /// A key that has had no effect for this long is assumed to be lost.
 const MISSED: Duration = Duration::from_secs(10);
 
-/// The test fails after this many actions in one step, because the screen's suggestions must then
-/// be looping.
+/// The test fails after this many actions in one step, because so many actions mean that the
+/// screen's suggestions are going round in a loop.
 const MAX_ACTIONS: u32 = 100;
 
 /// The simulated student.
@@ -161,7 +161,8 @@ impl Person {
     /// Leaves the lab and returns to it.
     fn leave(&mut self, politely: bool) -> Result<(), String> {
         if politely {
-            // Wait for the prompt: a blocking command can be ticked before it exits.
+            // Wait for the prompt, because the checklist can mark a blocking command as done while
+            // that command is still running.
             self.wait(|person| person.glass.grey().is_some())?;
             self.glass.menu("q");
         } else {
@@ -198,7 +199,8 @@ impl Person {
         let questions = self.kept(at).questions(self.texts.lang());
         // While a command is running or being typed, digits go to the shell.
         let hears = self.glass.grey().is_some() || self.glass.last_row().contains("Esc 1");
-        // An unresolved question can be answered again, but need not be.
+        // A question whose outcome is not known yet can be answered again, but the student does not
+        // have to do so.
         let waits = |question: &QuestionLine| {
             hears && matches!(question.outcome, Outcome::Open | Outcome::Otherwise(_))
         };
@@ -234,7 +236,7 @@ impl Person {
         loop {
             // A frame may be half drawn, so act only on a state that is seen twice.
             let sees = self.sees(at);
-            // The missing result may still arrive by itself.
+            // The step only looks stuck if a result is still on its way, so wait for a while first.
             let may_come = sees == Sees::Stuck && since.elapsed() < PATIENCE / 2;
             if sees == Sees::Nothing || sees != last || may_come {
                 last = sees;
@@ -352,7 +354,8 @@ impl Person {
         // A command too long for the prompt is truncated there, but Tab inserts all of it.
         let by_tab = way.is_multiple_of(2) || displayed.trim_end().ends_with('⋅');
         let line = if by_tab { "\t" } else { &displayed };
-        // A fix need not be a listed command, and `lab deliver` has to be repeated.
+        // Do not require the checklist to advance after every command. The fix for a mistake need
+        // not be a listed command, and `lab deliver` has to be repeated.
         let free = !strict
             || displayed == "lab deliver"
             || self
@@ -377,7 +380,7 @@ impl Person {
         Ok(())
     }
 
-    /// Types the commands that a student would have to work out.
+    /// Types the solution to the step's exercise, which a real student would have to work out.
     fn write(&mut self, at: usize, step: &Step) -> Result<(), String> {
         let kept = self.kept(at);
         for to_type in step.lines.iter().filter(|line| line.exercise) {

@@ -75,8 +75,8 @@ fn read(file: &Path) -> Result<String, Failure> {
     Ok(essay.text)
 }
 
-/// Finds the lab that matches `words`. A lab without an essay question is opened in the editor only
-/// if the user names it exactly or it already has an essay.
+/// Finds the lab that matches the `words` argument. A lab without an essay question is opened in
+/// the editor only if the user names that lab exactly or has already written an essay for it.
 fn find<'a>(course: &'a Course, words: &str, lang: Lang) -> Result<&'a Arc<Lab>, Failure> {
     if let Some(lab) = course.lab(words) {
         return Ok(lab);
@@ -154,8 +154,8 @@ fn edit(file: &Path, lab: &Lab, texts: &Texts) -> Result<(), Failure> {
             question => question.into(),
         };
         let help = format!("{}\n\n{question}", texts.get("explain-how"));
-        // Make each line a separate comment, so that the student does not write the essay inside a
-        // comment.
+        // Put each line in a separate HTML comment. With one long comment, the student might write
+        // the essay inside the comment, where it would be ignored.
         let lines = help.lines().flat_map(|line| wrap(&Line::from(line), 70));
         let comments: String =
             lines.map(|line| format!("<!-- {} -->\n", line.to_string().trim())).collect();

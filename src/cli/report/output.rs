@@ -13,17 +13,20 @@ use crate::report::printable;
 /// How many hashes of written files are remembered.
 const REMEMBERED: usize = 200;
 
-/// Returns true if `path` does not exist, is an empty file, or has contents that `is_ours` accepts.
+/// Returns true if `path` does not exist, is an empty file, or has contents for which the predicate
+/// `is_ours` returns true.
 fn is_replaceable(path: &Path, is_ours: impl Fn(&[u8]) -> bool) -> bool {
     match path.symlink_metadata() {
         Err(_) => true,
-        // A link could lead out of the folder that a world is allowed to write to.
+        // Never write through a symbolic link. A program in a world could have created the link to
+        // point outside the folder that the world may write to.
         Ok(old) if !old.is_file() => false,
         Ok(_) => read_limited(path, FILE_LIMIT).is_ok_and(|old| old.is_empty() || is_ours(&old)),
     }
 }
 
-/// Writes an HTML or Markdown report and prints its path. Only an earlier report is replaced.
+/// Writes an HTML or Markdown report and prints its path. An existing file is replaced only if it
+/// is an earlier report.
 pub(super) fn write_report(path: &Path, text: &str) -> Result<(), Failure> {
     if !is_replaceable(path, |old| String::from_utf8_lossy(old).contains(GENERATOR)) {
         return Err(Message::new("report-not-ours").with("file", path.display()).into());
@@ -33,7 +36,8 @@ pub(super) fn write_report(path: &Path, text: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes the PDF of `terrarium report --pdf` and prints its path. Only a PDF file is replaced.
+/// Writes the PDF of `terrarium report --pdf` and prints its path. An existing file is replaced
+/// only if it is a PDF.
 pub(super) fn write_pdf(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     if !is_replaceable(path, |old| old.starts_with(b"%PDF")) {
         return Err(Message::new("report-not-ours").with("file", path.display()).into());

@@ -114,8 +114,8 @@ fn describe(work: &Work, out: &Path, texts: &Texts) {
     work.warn_of_other_values();
 }
 
-/// Asks a question. Returns true if the answer starts with 是 or with y (in either case, and either
-/// full-width or half-width).
+/// Asks a yes/no question. Returns true if the answer starts with 是, y or Y. The full-width forms
+/// of y and Y are accepted too.
 fn is_confirmed(question: &str) -> bool {
     use io::BufRead;
     eprint!("{question} ");

@@ -20,8 +20,8 @@ pub(in crate::cli) struct Syllabus {
 }
 
 impl Syllabus {
-    /// Builds the syllabus when there is no course file. If `TERRARIUM_LABS` is set, all of its
-    /// labs are graded; otherwise the seven original labs are.
+    /// Builds the syllabus when there is no course file. If `TERRARIUM_LABS` is set, all labs in
+    /// that folder are graded. Otherwise the seven built-in labs in `ORIGINAL_LABS` are graded.
     pub fn of_environment() -> Result<Self, Failure> {
         let is_own = std::env::var_os("TERRARIUM_LABS").is_some();
         // The grades must not depend on whether the grader has also joined a course as a student.
@@ -79,7 +79,7 @@ impl Syllabus {
         self.weights.contains_key(lab)
     }
 
-    /// Returns the known labs whose ids `is_wanted` accepts.
+    /// Returns the known labs for whose id the predicate `is_wanted` returns true.
     pub fn select(&self, is_wanted: impl Fn(&str) -> bool) -> Course {
         let mut course = self.known.clone();
         course.labs.retain(|lab| is_wanted(&lab.id));

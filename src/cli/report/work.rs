@@ -92,7 +92,8 @@ impl Work {
     pub fn new(mut hand_in: HandIn, syllabus: Syllabus) -> Self {
         let worked = hand_in.labs_with_work();
         let course = syllabus.select(|lab| syllabus.counts(lab) || worked.contains(lab));
-        // Use the weights stored in the submission, unless the user who reads it has a course file.
+        // Use the lab weights that are stored in the submission, unless the user who runs this
+        // command has a course file with its own weights.
         if syllabus.file.is_some() || hand_in.presentation.weights.is_empty() {
             hand_in.presentation.weights.clone_from(&syllabus.weights);
         }
@@ -138,8 +139,8 @@ impl Work {
         (written as u64, asked as u64)
     }
 
-    /// Warns about labs that the student worked on but that are not loaded, because they are
-    /// missing from the report.
+    /// Warns about labs that the student worked on but that are not loaded, because the report will
+    /// not include those labs.
     pub fn warn_of_unknown_labs(&self) {
         let mut labs = self.hand_in.labs_with_work();
         labs.retain(|lab| self.course.lab(lab).is_none());
@@ -150,8 +151,8 @@ impl Work {
         }
     }
 
-    /// Warns about labs that were started with a different seed, because the teacher will see the
-    /// mismatch.
+    /// Warns about labs that were started with a seed other than the student's current one, because
+    /// the teacher will see the mismatch when grading.
     pub fn warn_of_other_values(&self) {
         let labs = Vec::from_iter(self.hand_in.with_other_values()).join(", ");
         if !labs.is_empty() {

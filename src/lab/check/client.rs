@@ -34,8 +34,8 @@ impl Evaluate for Client {
         let request = context.fill(&self.words);
         let Some(node) = context.word(&self.node) else {
             let mut result = CheckResult::new("client", false, "nobody");
-            // The selector matches no node, so use messages that do not suggest a command with a
-            // node's name in it.
+            // The selector matches no node. The usual messages suggest a command that contains the
+            // node's name, so use other messages.
             (result.hoped.key, result.look.key) =
                 ("client.hoped_nobody".into(), "client.look_nobody".into());
             return result.with("request", request);

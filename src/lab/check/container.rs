@@ -41,7 +41,8 @@ impl Evaluate for Container {
         };
         let passed = match self.is {
             Some(wanted) => wanted == state,
-            // The world does not know about a hand-configured container until it has started.
+            // A container that was configured by hand is missing from the world's state until it is
+            // first started.
             None => state != Is::Absent || !self.config.is_empty(),
         };
         let result = if passed && !self.config.is_empty() {

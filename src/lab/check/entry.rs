@@ -21,7 +21,8 @@ pub struct Committed {
 }
 
 /// `not_committed: {entry: SET x 5, held_by: 2}`: the entry is in at least `held_by` logs, and no
-/// node has committed it. Equal entries that were committed before the step are ignored.
+/// node has committed it. Entries with the same text that were committed before the step are
+/// ignored.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NotCommitted {

@@ -1,4 +1,4 @@
-//! Facts: the answer to a prediction question, read from the student's own run.
+//! Facts: the ways to read the right answer to a prediction question from the student's own run.
 
 use serde::Deserialize;
 
@@ -129,8 +129,9 @@ fn binding(patterns: &[Pattern], name: &str, context: &Context) -> Option<(Strin
     Some((plain(value), seen.time))
 }
 
-/// Returns the role of a node at a wall time. The journal's order is not used, because the events
-/// of one process can overtake those of another.
+/// Returns the role of a node at a wall time. Events are compared by timestamp and not by their
+/// position in the journal, because the events of different processes can reach the journal out of
+/// order.
 fn role_at(context: &Context, node: &str, time: u64) -> Option<String> {
     let mut cluster = context.start.raft.clone();
     for event in context.events.iter().filter(|event| event.who == node && event.at <= time) {
@@ -141,7 +142,8 @@ fn role_at(context: &Context, node: &str, time: u64) -> Option<String> {
     cluster.nodes.get(node).map(role_of)
 }
 
-/// Counts the logs that contain the entry, ignoring equal entries committed before the step.
+/// Counts the logs that contain the entry. Entries with the same text that were committed before
+/// the step are ignored.
 fn copies(context: &Context, entry: &str) -> usize {
     let has_entry = |(name, node): &(&String, &Node)| {
         let committed = context.start.raft.nodes.get(*name).map_or(0, |node| node.commit);

@@ -29,8 +29,9 @@ impl Evaluate for File {
     fn evaluate(&self, context: &Context) -> CheckResult {
         let path = context.fill(&self.path);
         let quoted = format!("'{}'", path.replace('\'', r"'\''"));
-        // An unreachable file must not count as absent. Stored evidence is looked up by this exact
-        // shell line, so changing the line would invalidate existing submissions.
+        // A file that cannot be reached must not count as absent. Do not change this shell line:
+        // submissions store its result under the exact text of the line, so a change would
+        // invalidate existing submissions.
         let there = format!(
             "case $(LC_ALL=C ls -d -- {quoted} 2>&1) in *': No such file'*|*': Not a dir'*) exit 44;; esac; cat -- {quoted}"
         );

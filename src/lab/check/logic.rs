@@ -15,7 +15,7 @@ pub struct All(pub Vec<Check>);
 #[serde(transparent)]
 pub struct Any(pub Vec<Check>);
 
-/// `not: A`: the check fails. Reports what A observed; use `as` to describe what is expected.
+/// `not: A`: check A fails. Reports what A observed. Use the `as` key to describe what is expected.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(transparent)]
 pub struct Not(pub Box<Check>);

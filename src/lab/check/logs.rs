@@ -23,7 +23,8 @@ pub struct OnDisk {
     pub node: String,
     /// The entry's text.
     pub entry: String,
-    /// Whether the entry must be absent. Equal entries committed before the step are ignored.
+    /// Whether the entry must be absent. Entries with the same text that were committed before the
+    /// step are ignored.
     #[serde(default)]
     pub absent: bool,
 }

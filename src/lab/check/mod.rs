@@ -72,7 +72,7 @@ impl CheckResult {
         Self { passed, saw: text(saw), hoped: text("hoped"), look: text("look") }
     }
 
-    /// Returns the observation if the check passed.
+    /// Returns the message that describes what was observed, or `None` if the check failed.
     pub fn shown(self) -> Option<Message> {
         self.passed.then_some(self.saw)
     }
@@ -140,7 +140,8 @@ impl Context {
         }
     }
 
-    /// Returns the states in which selectors are looked up.
+    /// Returns the current state of the world and its state at the start of the step, in which
+    /// selectors are looked up.
     pub fn scene(&self) -> Scene<'_> {
         Scene { now: &self.world, start: &self.start }
     }
@@ -161,7 +162,7 @@ impl Context {
         })
     }
 
-    /// Resolves a placeholder as a selector. Returns `None` if it is not one.
+    /// Resolves a placeholder as a selector. Returns `None` if the placeholder is not a selector.
     fn selected(&self, word: &str) -> Option<String> {
         self.scene().find(word).ok().filter(|found| found != word)
     }
@@ -257,7 +258,7 @@ pub trait Evaluate {
     fn needs(&self, _needs: &mut Needs) {}
 }
 
-/// The questions and texts that a step must define.
+/// The questions and texts that a step must define because its checks and actions refer to them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Needs {
     /// Ids of questions.
@@ -271,9 +272,9 @@ pub struct Needs {
 pub struct Check {
     /// The condition.
     pub kind: Kind,
-    /// The key of a message in the step's `says` that replaces the default description. The
-    /// optional message `KEY-saw` replaces the description of a failure, and `KEY-look` replaces
-    /// the advice on where to look.
+    /// The key of a message in the step's `says` map. That message replaces the default description
+    /// of what is expected. If the step also defines `KEY-saw`, it replaces the description of a
+    /// failure. If the step defines `KEY-look`, it replaces the advice on where to look.
     pub named: Option<String>,
 }
 

@@ -17,8 +17,8 @@ pub struct Node {
     /// Its exact term.
     #[serde(default)]
     pub term: Option<u64>,
-    /// The node's term must be higher than the term of the node named here. `was:NODE` means the
-    /// term that NODE had when the step began.
+    /// The checked node's term must be higher than the term of the node that this field names. For
+    /// `was:NODE`, the comparison uses the term that NODE had when the step began.
     #[serde(default)]
     pub term_above: Option<String>,
 }

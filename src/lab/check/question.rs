@@ -1,9 +1,10 @@
 //! Prediction questions.
 //!
-//! A question is resolved when its `after` condition holds or, by default, when the step's work is
-//! done. Until then, no answer is right or wrong. The `answer` field says how to read the right
-//! answer from the student's own run. If a run cannot show the answer, the `is` field states it. A
-//! resolved question keeps its answer and evidence when the world changes later.
+//! A question is *resolved* when its right answer becomes known. This happens when its `after`
+//! condition holds or, if it has none, when the step's work is done. Until then, no answer is right
+//! or wrong. The `answer` field says how to read the right answer from the student's own run. If a
+//! run cannot show the answer, the `is` field states it. A resolved question keeps its answer and
+//! evidence when the world changes later.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,8 @@ pub struct Question {
     /// The response to a wrong answer, in Markdown. It must not reveal the right answer.
     #[serde(skip)]
     pub against: Text,
-    /// The expected answer, which `terrarium lab test` gives. Empty if it depends on the run.
+    /// The expected answer, which `terrarium lab test` enters when it tests the step. Empty if the
+    /// answer depends on the run.
     #[serde(default)]
     pub is: String,
     /// What must have happened before the answer can be known.
@@ -79,14 +81,15 @@ impl From<Written> for Options {
     }
 }
 
-/// The resolution of a question.
+/// The resolution of a question: its right answer and the evidence for that answer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Truth {
     /// The right choice.
     pub choice: String,
     /// The observation that supports it.
     pub evidence: Message,
-    /// Whether the answer was visible from the start of the step, so that it was not a prediction.
+    /// Whether the right answer was visible from the start of the step. If so, the student's answer
+    /// does not count as a prediction.
     pub plain: bool,
 }
 
@@ -154,10 +157,11 @@ impl Question {
 
 /// Adds newly resolved questions to `truths`, and returns true if anything changed.
 ///
-/// Two kinds of resolution keep being updated until the student has answered correctly:
+/// The right answer to a resolved question is normally final. In two cases it is read again until
+/// the student has answered correctly:
 ///
-/// * a resolution that describes the current state (which node leads now?);
-/// * a resolution that differs from the expected answer.
+/// * the question is about the current state (which node leads now?);
+/// * the answer that was read from the run differs from the answer that the lab expects.
 pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
     let mut changed = false;
     for question in context.questions.iter() {
@@ -168,8 +172,9 @@ pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
         if old.is_some_and(|old| !(old.plain || is_unexpected(old)) || is_answered(old)) {
             continue;
         }
-        // If the student has not answered yet, keep waiting for the `after` condition, so that the
-        // answer is still a prediction.
+        // If the student has not answered yet, do not resolve the question just because the step's
+        // work is done. Keep waiting for the `after` condition, so that the student can still make
+        // a prediction.
         let waits = question.after.is_some() && !context.answers.contains_key(&question.id);
         let when = if waits && when == When::Done { When::Acting } else { when };
         let truth = question
@@ -184,7 +189,7 @@ pub fn come_out(context: &Context, when: When, truths: &mut Truths) -> bool {
     changed
 }
 
-/// Checks that the student's answer equals the resolution. Every question gets this check
+/// Checks that the student's answer is the right answer. Every question gets this check
 /// automatically. The check also passes while the solution is being shown, because no questions are
 /// asked then.
 #[derive(Debug, Clone, PartialEq, Deserialize)]

@@ -5,7 +5,8 @@ use serde::Deserialize;
 use super::{CheckResult, Context, Evaluate};
 
 /// `shell: {run: test -e /tmp/x, status: 0, contains: text}`: the line exits with this status and
-/// its output contains this text. Use it when no other check fits, and describe it with `as`.
+/// its output contains this text. Use this check when no other kind fits, and add an `as` key that
+/// describes what is expected.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Shell {

@@ -336,7 +336,8 @@ fn a_question_waits_for_its_time() {
     let options = Options::These(vec![("3".into(), Default::default())]);
     let odd = Question { options, answer: Some(fact("{shell: echo 4}")), ..question("null") };
     assert_eq!(odd.truth(&scene.context(), When::Done).map(|truth| truth.choice), Some("3".into()));
-    // An unexpected resolution is replaced when the student redoes the work.
+    // If the run gave an unexpected answer, that answer is replaced when the student redoes the
+    // work.
     let options = Options::These(["3", "4"].map(|one| (one.into(), Default::default())).into());
     let questions = Arc::new(vec![Question { options, ..odd }]);
     let (mut truths, context) = (Truths::new(), Context { questions, ..scene.context() });
@@ -476,7 +477,8 @@ fn a_link_can_be_lossy_or_slow() {
     }
 }
 
-/// `lab client candidate …` would not work in the student's shell.
+/// A message must not suggest a command with a selector in it, because `lab client candidate …`
+/// would not work in the student's shell.
 #[test]
 fn a_client_check_without_a_node_suggests_no_command() {
     let scene = Scene::new();

@@ -61,7 +61,8 @@ impl Union {
     }
 
     fn has_options(&self, context: &Context, live: &str) -> bool {
-        // A suffix such as the `:30` of `mfs:30` is compared only if the check gives it.
+        // Compare an option's suffix, such as the `:30` of `mfs:30`, only if the check specifies a
+        // suffix.
         let is = |option: &str, wanted: &str| {
             option == wanted || option.split(':').next() == Some(wanted)
         };
@@ -70,7 +71,8 @@ impl Union {
             .all(|wanted| live.split(',').any(|option| is(option, &context.fill(wanted))))
     }
 
-    /// Describes the expected mount options. If the `live` argument is given, lists those branches.
+    /// Describes the expected branches and mount options. If the `live` argument is given,
+    /// describes the branches in that argument instead of the expected ones.
     fn wanted(&self, context: &Context, live: Option<&Vec<String>>) -> String {
         let join = |list: &[String]| {
             list.iter().map(|word| context.fill(word)).collect::<Vec<_>>().join(" : ")

@@ -22,8 +22,8 @@ pub(crate) fn read_essay(file: &Path) -> Result<Decoded, FileError> {
     }
 }
 
-/// Removes the `<!-- -->` comments in which the template shows the question. A `<!--` that is not
-/// closed before the next `<!--` is ordinary text.
+/// Removes the `<!-- -->` comments that the essay template uses to show the question. If a `<!--`
+/// is not closed before the next `<!--`, it is kept as ordinary text.
 fn without_comments(text: &str) -> String {
     let mut pieces = text.split("<!--");
     let mut essay = pieces.next().unwrap_or_default().to_owned();

@@ -62,8 +62,9 @@ pub(crate) fn tidy_number(number: &str) -> String {
 
 /// Returns every seed that a student with this number can have in the course `key`.
 ///
-/// Earlier releases hashed the key as it was typed and did not store it. The result therefore
-/// covers the spellings that an input method produces: full-width letters, digits or punctuation.
+/// Earlier releases hashed the course key exactly as the student typed it, and did not store that
+/// spelling. The result therefore includes a seed for each spelling that a Chinese input method
+/// produces, with full-width letters, digits or punctuation.
 pub(crate) fn possible_seeds(key: &str, number: &str) -> BTreeSet<u64> {
     let narrow: String = key.trim().chars().map(|c| typed::ascii_form(c).unwrap_or(c)).collect();
     let widened = |classes: u8| -> String {

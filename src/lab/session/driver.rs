@@ -18,7 +18,7 @@ use crate::lab::stage::Stage;
 use crate::lab::typing::{Attempt, postconditions};
 use crate::world::What;
 
-/// The window in which events are collected into one input.
+/// Events that arrive within this time are passed to the state machine as one input.
 const BATCH: Duration = Duration::from_millis(50);
 
 /// The state that the screen and the session's thread share.
@@ -41,7 +41,7 @@ pub(super) struct Driver {
     stage: Arc<dyn Stage>,
     progress: Progress,
     shared: Arc<Shared>,
-    /// The snapshot of the latest verdict, and the stage that recorded its queries.
+    /// The state on which the latest checks ran, and the `Witness` that recorded their queries.
     verdict: Option<(Context, Arc<Witness>)>,
 }
 
@@ -178,7 +178,8 @@ impl Driver {
                 Input::LookedAhead(!ready.is_empty() && ready.iter().all(passes))
             }
             Effect::FinishDemo => {
-                // The check that follows reports whatever is missing.
+                // Ignore any error here, because the checks run next and report whatever is
+                // missing.
                 let context = self.context();
                 let _ =
                     act_all(&step.solution, &context).and_then(|()| brought_about(step, &context));
@@ -259,7 +260,8 @@ impl Driver {
         Input::Probed(result.map(|result| (result, progress::now())))
     }
 
-    /// Finds the start of the step in the journal, and unblocks the world so that it can be queried.
+    /// Finds the start of the step in the journal. If a fault would block queries to the world,
+    /// also resumes paused processes, thaws the clocks and heals the links.
     fn recall(&self, seq: u64, time: u64) -> Input {
         let start = match self.stage.recall(seq) {
             Some(start) if start.at == time => start,

@@ -1,8 +1,9 @@
 //! The session as a pure state machine: [`Machine::step`] takes an input and returns effects.
 //!
 //! The machine does no I/O and never reads a clock. It asks the driver to evaluate conditions, and
-//! makes every decision from the replies. This file handles orders and setup; `watch` follows the
-//! student's work, `verdict` runs a check, and `resume` continues an interrupted step.
+//! makes every decision from the replies. This file handles the step's setup and the requests from
+//! the screen, which are called orders. The submodule `watch` follows the student's work, `verdict`
+//! runs the step's checks, and `resume` continues an interrupted step.
 
 mod resume;
 mod verdict;
@@ -28,8 +29,9 @@ pub(super) struct Machine {
     start: Arc<World>,
     activity: Activity,
     watch: Watch,
-    /// The view that was last sent to the screen. This is reset to `None` after an order or a
-    /// command, because the screen needs an acknowledgement even if the view has not changed.
+    /// The view that was last sent to the screen. This field is reset to `None` after a request
+    /// from the screen or a command from the student. That forces the view to be sent again,
+    /// because the screen waits for a new view as an acknowledgement even if nothing has changed.
     published: Option<View>,
     /// The record that was last written to the progress file.
     saved: Record,
@@ -49,11 +51,11 @@ enum Activity {
     Checking(usize),
     /// A check has failed, and the mistake is being diagnosed.
     Failing,
-    /// The step is done, and the next step's readiness is being evaluated.
+    /// The step is done, and the next step's `ready` checks are being evaluated.
     Passing,
     Resuming,
-    /// Finished commands are being run again. The value is the step's start, to be put back in the
-    /// record afterwards.
+    /// The commands that the student had already done are being run again. The value is the
+    /// record's `begun` field, which is cleared during the replay and restored afterwards.
     Replaying(Option<(u64, u64)>),
 }
 
@@ -98,7 +100,8 @@ impl Machine {
             self.saved = self.view.record.clone();
             output.push(Effect::Save);
         }
-        // In the other activities the view is half updated, and could offer the wrong command.
+        // Publish the view only during these activities. During the others the view is only half
+        // updated, and could offer the wrong command.
         let is_consistent = matches!(
             self.activity,
             Activity::Idle
@@ -211,8 +214,8 @@ impl Machine {
         }
     }
 
-    /// Records an answer. Questions are resolved first, so that an answer that is already visible
-    /// does not count as a prediction.
+    /// Records an answer. The step's questions are resolved first, so that the answer does not
+    /// count as a prediction if the outcome is already visible.
     fn answer(&mut self, question: String, choice: String) -> Vec<Effect> {
         let index = self.view.step().checks.iter().position(|check| asks(check, &question));
         let Some(index) = index else { return Vec::new() };
@@ -232,8 +235,9 @@ impl Machine {
     /// is ready.
     fn prepare(&mut self, force: bool, purpose: Purpose) -> Vec<Effect> {
         let step = self.view.step();
-        // In a storage lab, anything extra that the student created is removed before the next
-        // step, unless that step continues from the current state.
+        // In a storage lab, always run the setup, so that it removes anything extra that the
+        // student created. The exception is a step with `ready` checks, which can continue from the
+        // current state.
         let force = force || step.ready.is_empty() && self.view.lab.stage.nodes == 0;
         let (id, checks) = (step.id.clone(), step.checks.len());
         self.view.record.at = Some(id);
@@ -299,7 +303,7 @@ impl Machine {
     }
 
     /// Returns the effect that resolves questions. Returns `None` after a mistake that requires a
-    /// restart, because the run no longer shows the right answers.
+    /// restart, because answers read from the world after such a mistake would be wrong.
     fn resolve(&self, when: When) -> Option<Effect> {
         let is_needed = !self.view.step().predict.is_empty() && !self.view.is_told_for_good();
         is_needed.then_some(Effect::Resolve(when))

@@ -1,14 +1,16 @@
 //! Guides a student through a lab.
 //!
-//! A [`Session`] runs on its own thread, so nothing that a lab does can block the screen. The screen
-//! sends it orders ([`Session::check`], [`Session::hint`], …) and draws its [`View`], an immutable
-//! snapshot that is replaced after each change.
+//! A [`Session`] runs on its own thread, so nothing that a lab does can block the screen. The
+//! screen sends requests to the session ([`Session::check`], [`Session::hint`], …) and draws the
+//! session's [`View`], an immutable snapshot that is replaced after each change.
 //!
-//! A step goes through the phases *preparing*, *acting* and *checking*, and then returns to *acting*
-//! or is *passed*. In the *showing* phase, the screen types the commands and no questions are asked.
+//! A step goes through the phases *preparing*, *acting* and *checking*, and then returns to
+//! *acting* or is *passed*. In the *showing* phase, the screen demonstrates the solution by typing
+//! the commands, and no questions are asked.
 //!
 //! Like the Raft core, the logic is a pure state machine (`machine`) that turns inputs into effects
-//! (`protocol`). The `driver` executes the effects. The golden scripts in `scripts/` show both.
+//! (`protocol`). The `driver` executes the effects. The golden scripts in `scripts/` have examples
+//! of inputs and their effects.
 
 mod driver;
 #[cfg(test)]
@@ -105,7 +107,8 @@ impl Session {
         }
     }
 
-    /// Goes to the next step unconditionally. An unfinished step counts as shown.
+    /// Goes to the next step unconditionally. An unfinished step is recorded as if its solution had
+    /// been shown, so it earns no points.
     pub fn skip(&self) {
         self.order(Order::Skip);
     }

@@ -11,13 +11,14 @@ impl View {
         self.is_told_for_good() || self.dead_end().is_some()
     }
 
-    /// Returns true if the reported mistake requires a restart. No other mistake replaces it.
+    /// Returns true if the reported mistake requires a restart. Such a mistake stays on the screen,
+    /// and is never replaced by another mistake.
     pub fn is_told_for_good(&self) -> bool {
         self.remedy() == Some(Remedy::Restart)
     }
 
-    /// Returns true if the student only has to wait: no command is due, nothing has gone wrong, and
-    /// the Raft nodes need time to react.
+    /// Returns true if the student only has to wait for the Raft nodes to react: no command can be
+    /// run yet, and nothing has gone wrong.
     pub fn is_waiting(&self) -> bool {
         let is_well = self.mistake.is_none() && self.failed.is_empty();
         is_well && self.has_slow_clocks() && self.is_out_of_commands()
@@ -63,7 +64,8 @@ impl View {
                 || (*i..commands.len()).all(|later| lines[later].looks || !commands[later].done)
         };
         let next = missing.or_else(|| work.clone().find(is_ahead)).or_else(|| work.next())?;
-        // A student who has worked from another directory needs no `cd` for an absolute path.
+        // Skip the `cd` if the next command uses an absolute path and the student has already done
+        // other commands without that `cd`.
         let is_absolute = [" /", "=/"].iter().any(|path| commands[next].line.contains(path));
         let is_needed =
             |cd: &usize| open(cd) && !(is_absolute && (*cd + 1..next).any(|i| commands[i].done));
@@ -71,8 +73,8 @@ impl View {
         Some(commands.swap_remove(cd.unwrap_or(next))).filter(|next| !next.waits)
     }
 
-    /// Returns the reported mistake and its remedy, in Markdown. At a dead end, it also advises a
-    /// restart.
+    /// Returns the reported mistake and its remedy, in Markdown. If no command can complete the
+    /// step any more, the text also advises restarting the step.
     pub fn mistake(&self, lang: Lang) -> Option<String> {
         let say = |message: &Message| self.say(message, lang);
         let mut paragraphs = Vec::new();
@@ -88,12 +90,15 @@ impl View {
         (!paragraphs.is_empty()).then(|| paragraphs.join("\n\n"))
     }
 
-    /// Explains why no command can help any more, unless the reported mistake has its own remedy.
+    /// Returns a message if the student is stuck because no command can complete the step any more.
+    /// Returns `None` if the reported mistake has its own remedy.
     fn dead_end(&self) -> Option<Message> {
         if self.is_told_for_good() || self.fix().is_some() {
             return None;
         }
-        // Only a command with a postcondition is known to be necessary.
+        // A command that keeps failing blocks the step only if the command is necessary. That is
+        // known only for a command with a postcondition, and for the last command that is not
+        // read-only.
         let lines = &self.step().lines;
         let last = lines.iter().rposition(|line| !line.looks);
         if let Some(i) = self.exhausted().find(|i| lines[*i].done.is_some() || last == Some(*i)) {
@@ -103,13 +108,14 @@ impl View {
             Some(_) => self.misses() || !self.holds && !self.tried.is_empty(),
             None => self.misses() && !self.has_slow_clocks(),
         };
-        // An exercise can always be attempted again.
+        // A step with an exercise (commands that the student must work out) is never stuck, because
+        // the student can always try again.
         let is_final = self.has_no_command_due() && lines.iter().all(|line| !line.exercise);
         (is_failing && is_final).then(|| Message::new("typed.all"))
     }
 
     /// Returns the index of the next unopened hint that can still help the student, or `None` if
-    /// there is none. Other hints are not worth their cost.
+    /// there is none. Hints that can no longer help are skipped, because each hint costs points.
     pub fn next_hint(&self) -> Option<usize> {
         let (step, opened) = (self.step(), self.opened_hints());
         let is_open = |question: &Question| {
@@ -140,7 +146,8 @@ impl View {
         }
     }
 
-    /// Returns true if the offered commands have not helped, or none is left.
+    /// Returns true if the offered commands have not helped, or if there is no command left to
+    /// offer.
     pub(super) fn is_stuck(&self) -> bool {
         self.exhausted().next().is_some() || self.misses() && self.has_no_command_due()
     }
@@ -164,7 +171,8 @@ impl View {
         work.map(|(i, _)| i).filter(move |i| !is_done(*i))
     }
 
-    /// Returns true if the student has started and none of the remaining commands is due.
+    /// Returns true if the student has started the step and none of the remaining commands can be
+    /// run yet, because their `after` conditions are false.
     fn has_no_command_due(&self) -> bool {
         self.kept().is_some_and(|record| !record.typed.is_empty())
             && self.left().all(|i| self.due.get(i) == Some(&false))

@@ -33,7 +33,8 @@ pub(super) enum Input {
     Events(Vec<Arc<Event>>),
     /// The machine's deadline has passed.
     Timer,
-    /// The current problem with the progress file, after a write.
+    /// The reply to a write of the progress file: a notice for the student if there is a problem
+    /// with that file.
     Notice(Option<String>),
     /// The record and the student's seed after a change.
     Stored(Record, u64),
@@ -50,7 +51,8 @@ pub(super) enum Input {
     LookedAhead(bool),
     /// The demonstration's commands have had time to take effect.
     DemoFinished,
-    /// The world when the step began and all events since, if the journal belongs to this world.
+    /// The state of the world when the step began, and all events since then. `None` if the journal
+    /// is not from the world in which the step began.
     Recalled(Option<(Arc<World>, Vec<Arc<Event>>)>),
     Inspected(Interruption),
     /// Whether the nodes have their roles back.
@@ -66,7 +68,8 @@ pub(super) enum Effect {
     Save,
     /// Sends the view to the screen.
     Publish,
-    /// Changes the stored record in a way that the progress file defines.
+    /// Applies a change to the stored record. The rules for each change are implemented by
+    /// `Progress`, not by the state machine.
     Store(Change),
     /// Brings the world to the start of the step. If `force` is true, the `ready` checks are
     /// ignored.
@@ -83,9 +86,11 @@ pub(super) enum Effect {
     Diagnose {
         all: bool,
     },
-    /// Evaluates one check. The checks of one verdict share the snapshot taken for check 0.
+    /// Evaluates the check with this index. A snapshot of the world is taken for check 0, and the
+    /// step's other checks use the same snapshot.
     Probe(usize),
-    /// Stores the evidence of the verdict. `repeat` means that the step was passed before.
+    /// Stores the evidence of a passed step. The `repeat` field is true if the step was passed
+    /// before.
     Seal {
         repeat: bool,
     },
@@ -100,7 +105,7 @@ pub(super) enum Effect {
     Recall(u64, u64),
     /// Finds out what was lost while the student was away.
     Inspect,
-    /// Lets the previous leader be elected again.
+    /// Gets the previous leader elected again after the world was reopened.
     RestoreRoles,
     /// Runs this many of the step's commands.
     Replay(usize),
@@ -136,8 +141,8 @@ pub(super) struct Query {
 #[derive(Debug)]
 pub(super) struct Observation {
     pub world: Arc<World>,
-    /// The reason why queries would block, if they would. In that case, `holds`, `postconditions`
-    /// and `checks` are empty.
+    /// The fault that would make queries to the world hang, if there is one. In that case, the
+    /// fields `holds`, `postconditions` and `checks` are empty.
     pub blocked: Option<Message>,
     /// For each listed command, whether its `after` condition holds.
     pub due: Vec<bool>,

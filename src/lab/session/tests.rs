@@ -166,7 +166,7 @@ fn a_step_is_failed_and_passed() {
     let view = play.check();
     assert_eq!((view.phase.clone(), view.state(0)), (Phase::Passed, State::Passed));
     assert_eq!(view.mistake, None);
-    // The verdict does not wait for the disks to be read, but the evidence does.
+    // The result is shown before the disks are scanned, but the stored evidence includes the scan.
     play.fake.tell("keeper", r#"{"disk":{"containers":{"names":["tardy"]}}}"#);
     for frozen in [true, false] {
         play.fake.tell("keeper", &format!(r#"{{"clock":{{"speed":1.0,"frozen":{frozen}}}}}"#));
@@ -186,7 +186,8 @@ fn a_step_is_failed_and_passed() {
     play.until("a passed step can be left after a restart", |view| view.at == 1);
 }
 
-/// A prediction is resolved only by the event. A later answer is marked as looked up.
+/// A question is resolved only when the event that it asks about occurs. An answer given after that
+/// event is marked as looked up, not predicted.
 #[test]
 fn a_prediction_is_judged_by_what_happened_after_it() {
     let play = Play::open();
@@ -224,7 +225,8 @@ fn a_prediction_is_judged_by_what_happened_after_it() {
     play.until("seen", |view| matches!(plain(view), Outcome::AsSaid(out) if out.looked_up));
 }
 
-/// Commands are shown with the student's values, and are ticked whether typed or run by a key.
+/// Commands are shown with the student's values. A command is ticked whether the student types it
+/// or runs it with a key on the screen.
 #[test]
 fn commands_are_ticked_off() {
     let play = Play::open();
@@ -278,7 +280,8 @@ fn the_next_command_follows_the_postconditions() {
     clock(true);
     play.until("frozen", |view| view.commands(Lang::En)[2].done);
     offers("lab client n1 SET tea 1");
-    // When all commands have been run and a check fails, the guide shows the check, not the `cd`.
+    // If all commands have been run and a check fails, the guide shows the failed check. It does
+    // not offer the `cd` again, even though the student has left that directory.
     for (line, folder) in [("lab client n1 SET tea 1", "/srv"), ("cd /", "/")] {
         let typed = format!(
             r#"{{"typed":{{"line":"{line}","folder":"{folder}","status":0,"output":""}}}}"#
@@ -319,7 +322,7 @@ fn a_skipped_command_is_offered() {
     assert_eq!(view.next_command(Lang::En).map(|next| next.line).as_deref(), Some("lab freeze"));
 }
 
-/// After a mistake that requires a restart, events resolve no question.
+/// After a mistake that requires a restart, later events do not resolve any question.
 #[test]
 fn a_lost_step_resolves_no_question() {
     let play = Play::of(LAB, &TEXTS.replace("you only read {key}", "`Esc u` restarts the step"));
@@ -331,7 +334,8 @@ fn a_lost_step_resolves_no_question() {
     assert!(matches!(play.check().questions(Lang::En)[1].outcome, Outcome::NotYet(_)));
 }
 
-/// If the roles change before the student has done anything, the commands follow them.
+/// If the nodes swap roles before the student has done anything, the listed commands are updated to
+/// name the right nodes.
 #[test]
 fn commands_follow_a_change_of_roles() {
     let kill = "{type: 'lab kill {follower}', done: {node: {who: down, is: down}}}";
@@ -494,8 +498,8 @@ fn general_mistakes_are_reported_at_once() {
     tells("");
 }
 
-/// A command or a fix that keeps failing is replaced by the advice to restart, until there is
-/// progress.
+/// If a command or a fix keeps failing, the guide advises restarting the step instead of offering
+/// it again. The advice disappears when the student makes progress.
 #[test]
 fn a_failing_command_is_not_offered_forever() {
     let (kill, start) = ("lab kill n1", "lab start n1");

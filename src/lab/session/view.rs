@@ -64,8 +64,8 @@ pub struct View {
     pub probes: Vec<Probe>,
     /// The mistake that is being reported.
     pub mistake: Option<Message>,
-    /// A suspected mistake and when it was first seen. No command is offered until it is confirmed
-    /// or disappears.
+    /// A suspected mistake and the time at which it was first seen. No command is offered until the
+    /// mistake is confirmed or disappears.
     pub doubt: Option<(Message, Instant)>,
     /// The stored progress of every step.
     pub record: Record,
@@ -76,7 +76,8 @@ pub struct View {
     pub failed: Vec<usize>,
     /// The commands typed since the current mistake was reported.
     pub tried: Vec<String>,
-    /// Whether the step's work is done: all checks except those of questions would pass.
+    /// Whether the step's work is done, which means that all checks would pass, apart from the
+    /// checks of the answers to questions.
     pub holds: bool,
     /// Whether the next step can start in the current world, without its setup.
     pub goes_on: bool,
@@ -328,8 +329,9 @@ impl View {
         self.fill(self.step().debrief.get(lang))
     }
 
-    /// Renders the checks. A failed check could give away the answer to an unresolved question, so
-    /// while there is a next command and nothing has gone wrong, only that command is shown.
+    /// Renders the checks. The message of a failed check could give away the answer to an
+    /// unresolved question. If such a question exists, no command has failed and a command remains
+    /// to be run, the result therefore only tells the student to run that command.
     pub fn probes(&self, lang: Lang) -> Vec<ProbeLine> {
         let truths = self.kept().map(|kept| &kept.truths);
         let open =
@@ -376,7 +378,8 @@ impl View {
             let is_missed =
                 |said: &&String| !said.is_empty() && truth.is_some_and(|it| it != *said);
             let missed: Vec<_> = said.filter(is_missed).cloned().collect();
-            // With only one option left, the explanation gives nothing away.
+            // If wrong answers have eliminated all options but one, the explanation can no longer
+            // give the answer away.
             let is_plain =
                 choices.iter().filter(|(choice, _)| !missed.contains(choice)).count() < 2;
             // The explanation does not apply if the student's run produced an unusual answer.

@@ -47,8 +47,9 @@ impl ToType {
     }
 
     /// Returns `None` unless the event records this exact command, either typed or triggered by a
-    /// key. Otherwise, returns whether the command succeeded or failed as expected, and ran in the
-    /// directory `place` if one is given.
+    /// key. Otherwise, returns true if the command had the expected outcome (success or failure)
+    /// and ran in the expected directory. The `place` argument gives that directory, if there is
+    /// one.
     pub(super) fn ended(
         &self,
         event: &Event,
@@ -74,11 +75,12 @@ impl ToType {
         }
     }
 
-    /// Returns true if the event records a command that is equivalent to this one.
+    /// Returns true if the event records a command that is equivalent to this listed command.
     ///
-    /// If this command is read-only, any program is accepted, provided that it printed something
-    /// and each significant word of this command appears in the typed line or in the working
-    /// directory. If this command is not read-only, the student must have typed every word of it.
+    /// If the listed command is read-only, the student may use any program that prints something.
+    /// Each significant word of the listed command must then appear in the typed line or in the
+    /// path of the working directory. If the listed command is not read-only, the student must have
+    /// typed every word of it.
     pub(super) fn is_equivalent(&self, event: &Event, context: &Context) -> bool {
         let What::Typed { line, folder, status, output, .. } = &event.what else { return false };
         let listed = context.at_start(&self.line);
@@ -87,7 +89,8 @@ impl ToType {
         let at = words.iter().rposition(|word| SHOW.contains(word));
         let matters = match at {
             _ if !self.looks => words,
-            // Only the machine and the file are significant.
+            // The command displays a file, so only the names of the machine and the file are
+            // significant.
             Some(at) => [&words[at.saturating_sub(1)..at], &words[words.len() - 1..]].concat(),
             // The directory is what distinguishes `lab hash NAME DIR` from `lab hash NAME`.
             None if listed.starts_with("lab ") => {
@@ -109,7 +112,8 @@ impl ToType {
             };
             typed == part || is_short || begun.is_some_and(is_begun)
         };
-        // Output that lists a directory's contents counts as looking into it.
+        // If the output contains paths below the expected directory, the command counts as having
+        // listed that directory.
         let is_shown = |word: &&str| {
             at.is_some() && word.starts_with('/') && output.contains(&format!("{word}/"))
         };
@@ -165,8 +169,8 @@ mod tests {
     use crate::lab::typing::{ToType, tick};
     use crate::world::What;
 
-    /// A command that has no effect must not be offered forever, but each `lab deliver` or `lab
-    /// drop` handles another message.
+    /// A command that has no effect must not be offered forever. `lab deliver` and `lab drop` are
+    /// exceptions, because each run handles another message.
     #[test]
     fn each_delivery_brings_another_message() {
         for (line, in_vain) in [

@@ -29,8 +29,8 @@ pub const SESSIONS: usize = 16_384;
 pub const FORGOTTEN: &str =
     "ERR this session expired because too many newer connections have written; reconnect";
 
-/// The size limit of an array reply. It is needed because a short command can request a large value
-/// many times.
+/// The size limit of an array reply. The limit is needed because a short command such as `MGET k k
+/// k …` can request the same large value many times.
 const MAX_ARRAY: usize = 64 << 20;
 
 /// The replicated state machine.

@@ -36,10 +36,10 @@ impl Node {
         self.send(leader, Rpc::AppendEntriesReply { term: self.current_term, outcome, round });
     }
 
-    /// Returns the round to put in the reply to a request from `term`. A request from an earlier
-    /// term gets round 0. The sender may have been elected again since then, and it numbers its
-    /// rounds from 1 in each term. It must not mistake this reply for confirmation of its new
-    /// leadership.
+    /// Returns the heartbeat round to put in the reply to a request that was sent in `term`. A
+    /// request from an earlier term gets round 0, because its sender may since have been elected
+    /// again. Rounds are numbered from 1 in each term, so the sender could otherwise mistake this
+    /// reply for a confirmation of its new leadership.
     pub(super) fn echo(&self, term: Term, round: u64) -> u64 {
         if term == self.current_term { round } else { 0 }
     }

@@ -119,7 +119,8 @@ impl Node {
         self.send_early(peer, rpc);
     }
 
-    /// Sends without waiting for the disk. A leader's messages promise nothing about its own disk.
+    /// Sends a message without waiting for the leader's own disk write. This is safe because a
+    /// leader's messages do not claim that anything is on its disk.
     pub(super) fn send_early(&mut self, to: &str, rpc: Rpc) {
         self.out.0.replicate.push(Outgoing { to: to.into(), message: Message::Rpc(rpc) });
     }
@@ -151,7 +152,8 @@ impl Node {
     }
 
     /// Returns true if this node is the leader and both the reply and its request are from the
-    /// current term. The reply then confirms the leadership for `round`, which is recorded.
+    /// current term. In that case, also records that the follower has confirmed the leadership in
+    /// heartbeat round `round`.
     pub(super) fn accept_reply(&mut self, from: &str, term: Term, round: u64) -> bool {
         let State::Leader(leader) = &mut self.state else { return false };
         let Some(progress) = leader.progress.get_mut(from) else { return false };
@@ -199,7 +201,8 @@ impl Node {
         }
     }
 
-    /// Releases the reads whose round a majority has answered. Starts a new round if one is needed.
+    /// Releases the pending reads for which a majority has confirmed the leadership. Starts a new
+    /// heartbeat round if other reads need one.
     pub(super) fn confirm_reads(&mut self) {
         let majority = self.majority();
         let commit = self.commit_index;

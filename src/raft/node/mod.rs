@@ -89,7 +89,8 @@ pub struct Node {
     out: Pending,
 }
 
-/// The effects of the current step. They are empty between steps, so comparisons ignore them.
+/// The effects of the current step. They are always empty between steps, so they are ignored when
+/// two nodes are compared.
 #[derive(Debug, Clone, Default)]
 struct Pending(Effects);
 
@@ -100,7 +101,8 @@ impl PartialEq for Pending {
 }
 impl Eq for Pending {}
 
-/// Ignores the timer and the random generator, because the model checker fires timers at any time.
+/// The hash leaves out the timer and the random generator. They do not matter to the model checker,
+/// which can fire a timer at any time.
 impl std::hash::Hash for Node {
     fn hash<H: std::hash::Hasher>(&self, hasher: &mut H) {
         (&self.config.name, self.current_term, &self.voted_for, &self.log, &self.snapshot)

@@ -56,8 +56,8 @@ impl Reads {
         self.confirmed >= self.begun && self.waiting.back().is_some_and(|w| w.round > self.begun)
     }
 
-    /// Records that a majority has answered `round` and that entries up to `commit` are applied.
-    /// Removes and returns the reads that can now run.
+    /// Records that a majority has answered heartbeat round `round`, and that the entries up to the
+    /// index `commit` are applied. Removes and returns the reads that can now run.
     pub(super) fn confirm(&mut self, round: u64, commit: Index) -> Vec<ReadId> {
         self.confirmed = self.confirmed.max(round.min(self.begun));
         let ready = self

@@ -87,8 +87,10 @@ pub async fn accept(listener: TcpListener, session: u64, inbox: mpsc::Sender<Inp
 /// How long a client that has closed its sending side can still receive replies.
 const GRACE: std::time::Duration = std::time::Duration::from_millis(250);
 
-/// Completes shortly after the client closes the connection, so that its pending requests are not
-/// resent to the next leader. If the client has sent more data, the close is detected later.
+/// Completes shortly after the client closes the connection. The caller then drops the client's
+/// pending requests, so that they are not resent to the next leader. If unread data from the client
+/// is waiting in the socket, this never completes, and the close is detected when that data is
+/// read.
 async fn gone(stream: &TcpStream) {
     if let Ok(1..) = stream.peek(&mut [0]).await {
         std::future::pending::<()>().await;

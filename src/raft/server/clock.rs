@@ -64,8 +64,9 @@ impl Clock {
         (!self.frozen).then(|| self.counted + self.tick().mul_f64(self.planned as f64))
     }
 
-    /// Excludes a stall from the elapsed time, because the loop could not receive messages during
-    /// it. A busy period shorter than half the heartbeat interval counts as normal time.
+    /// Stops a long busy period, such as a slow fsync, from counting towards the node's timers,
+    /// because the node could not receive messages during that period. A busy period shorter than
+    /// half the heartbeat interval counts as normal time.
     pub fn pardon(&mut self, busy: Duration) {
         if busy >= self.tick().mul_f64(HEARTBEAT as f64 / 2.0) {
             self.counted += busy;

@@ -32,9 +32,9 @@ const FILE: &str = "raft.wal";
 /// The file of format version 1, and its name after it has been converted.
 const V1_FILE: &str = "raft.redb";
 const V1_BACKUP: &str = "raft.redb.migrated";
-/// The first bytes of the file. The format version follows in eight bytes. A version 2 file has no
-/// header and starts with the length of its first record, which is never large enough to be
-/// mistaken for these bytes.
+/// The magic bytes at the start of the file. The next eight bytes hold the format version. A
+/// version 2 file has no header and starts with the length of its first record. Read as a length,
+/// the magic bytes are far larger than any record, so the two formats cannot be confused.
 const MAGIC: &[u8; 8] = b"RAFT-WAL";
 /// The size of a record's header: its length and its checksum, eight bytes each.
 const HEAD: usize = 16;
@@ -266,10 +266,12 @@ fn read_v1(path: &Path) -> Result<Option<Saved>, Error> {
     saved.filter(Saved::is_contiguous).map(Some).ok_or(Error::Damaged(file))
 }
 
-/// Completes a migration by renaming the version 1 file, once `raft.wal` durably holds `saved`.
+/// Completes a migration by renaming the version 1 file, once the state `saved` is durably stored
+/// in `raft.wal`.
 ///
-/// If the two files differ, a release that ignored the version 1 file has started a new log in this
-/// directory. The node continues with the new log, and reports that the version 1 file is unused.
+/// The two files can hold different states if an earlier release ignored the version 1 file and
+/// started a new log in this directory. The node then continues with the new log, and reports that
+/// the version 1 file is unused.
 fn retire_v1(path: &Path, saved: &Saved) -> Result<(), Error> {
     let old = path.join(V1_FILE);
     let is_same = |v1: &Saved| {

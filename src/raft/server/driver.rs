@@ -1,8 +1,9 @@
 //! The main loop. It passes inputs to the replica and carries out the effects in order.
 //!
 //! All effects are queued by `gather` and executed by `carry_out`, so the effects of a later step
-//! never overtake those of an earlier one. Normally all steps of one turn are batched and share an
-//! fsync. In detail mode, each step is carried out separately so that observers can follow it.
+//! never overtake those of an earlier one. Normally all steps of one loop iteration (a *turn*) are
+//! batched and share an fsync. In detail mode, which is on while someone is watching, each step is
+//! carried out separately so that observers can follow it.
 //!
 //! The driver does its I/O through [`Io`]. The simulator runs this same loop with a simulated disk
 //! and network.

@@ -59,7 +59,8 @@ struct Peer {
 enum Post {
     /// An encoded message, with its description if observers should see it.
     Frame(Bytes, Option<Report>),
-    /// A change of route. The keeper gets its answer when the last peer task drops the `Routed`.
+    /// A change of route. The keeper's request is answered when the last peer task has dropped its
+    /// reference to the `Routed` value.
     Route(Option<SocketAddr>, Arc<Routed>),
 }
 

@@ -104,9 +104,11 @@ impl Telemetry {
         (envelope, report)
     }
 
-    /// Reports the events of one step. If the step has no cause (a timer fired, a client sent a
-    /// request), its first event becomes the cause of the others. A counted vote is the cause of
-    /// the events after it. Returns the last event, which is the cause of any message sent next.
+    /// Reports the events of one step, each with its cause. If the step has no cause, because a
+    /// timer fired or a client sent a request, its first event is recorded as the cause of the
+    /// others. An event that counts a vote is recorded as the cause of the events after it.
+    ///
+    /// Returns the last event, which is the cause of any message sent next.
     pub fn tell(
         &mut self,
         clock: &Clock,

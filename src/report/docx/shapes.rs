@@ -15,7 +15,8 @@ fn emu(points: f64) -> i64 {
 /// document.
 pub(super) fn group(drawing: &Drawing, number: usize, about: &str) -> String {
     let (width, height) = (emu(WIDTH), emu(drawing.height));
-    // LibreOffice scales a group to the bounds of its shapes, so an empty frame sets the bounds.
+    // LibreOffice scales a group to the bounding box of its shapes, so add an invisible frame with
+    // the size of the whole drawing.
     let frame = shape(
         number * 10_000,
         (0.0, 0.0),

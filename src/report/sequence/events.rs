@@ -14,7 +14,7 @@ use crate::world::{Event, What, World};
 
 /// The longest command or reply that is quoted, in columns.
 const QUOTE_LIMIT: usize = 24;
-/// The time within which one command changes all its links, in microseconds.
+/// Link changes within this many microseconds of each other are assumed to come from one command.
 const BURST: u64 = 200_000;
 
 /// Returns the nodes' lanes and all rows.
@@ -72,8 +72,8 @@ struct Reader<'a> {
     texts: &'a Texts,
     /// The rows with their sentences, which still lack the names of the actors.
     rows: Vec<(Row, Message)>,
-    /// The indexes of the rows that are still open, by sentence. The same event on another node is
-    /// merged into an open row.
+    /// Maps a sentence to the index of the row that shows it, as long as more nodes can be added to
+    /// that row. When the same event occurs on another node, the node is added to the existing row.
     open: HashMap<String, usize>,
     /// The messages that were sent, if the evidence has them, by id.
     sent: HashMap<String, event::Message>,
@@ -263,8 +263,9 @@ impl Reader<'_> {
                 )
             }
             (Role::Candidate, Role::Follower) => {
-                // Losing an election to a leader of the same term deserves a row. Stepping down for
-                // a higher term is routine.
+                // A candidate that loses to a leader of the same term gets a normal row. A node
+                // that steps down because it saw a higher term is routine, and gets a background
+                // row.
                 let weight = if term == node.term { Weight::Normal } else { Weight::Background };
                 let row = row(weight, Tone::Neutral).badge(badge("follower"));
                 (about("sequence-gives-up"), row.caused_by(sender, who))
@@ -281,7 +282,8 @@ impl Reader<'_> {
         };
         let about =
             |id: &str, entries: &[EntryView]| Message::new(id).nested("entries", describe(entries));
-        // A no-op matters only if it is what commits a command from an earlier term.
+        // The commit of a no-op matters only if it also commits a client's command from an earlier
+        // term.
         let is_command = |entry: &EntryView| entry.text != "no-op";
         let has_pending = between(node.settled + 1, Index::MAX).iter().any(is_command);
         let weigh = |entries: &[EntryView], weight| match entries.iter().any(is_command) {
@@ -393,7 +395,8 @@ impl Reader<'_> {
             _ if is_held => Message::new("sequence-held"),
             _ => Message::new("sequence-unreliable"),
         };
-        // Held messages are still delivered by hand, so they do not separate the lanes.
+        // A held link can still deliver messages by hand, so do not draw it as a partition between
+        // the lanes.
         if is_held && groups.len() > 2 {
             groups = vec![groups.concat()];
         }

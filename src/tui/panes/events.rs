@@ -14,7 +14,8 @@ use crate::tui::width::{clip, columns, left};
 use crate::tui::wrap::wrap;
 use crate::world::Event;
 
-/// The minimum width at which the time and the reporter get their own columns.
+/// The minimum width at which an event's time and the process that reported it get their own
+/// columns.
 const WIDE: usize = 54;
 
 /// Draws the event list.
@@ -69,8 +70,8 @@ pub(crate) fn names<'a>(events: impl Iterator<Item = &'a Event>, width: usize) -
     events.map(|e| columns(short(&e.who))).max().unwrap_or(0).clamp(6, (width / 4).clamp(6, 32))
 }
 
-/// Shortens a reporter's name by dropping the parts that the event's description repeats. Returns
-/// an empty string for the keeper and the shell.
+/// Shortens the name of the process that reported an event, by dropping the parts that the event's
+/// description repeats. Returns an empty string for the keeper and the shell.
 fn short(who: &str) -> &str {
     let who = who.trim_end_matches("/glusterd");
     if matches!(who, "keeper" | "shell") {

@@ -78,9 +78,10 @@ fn scroll(scene: &Scene<'_>) -> usize {
     if scene.ui.page == Some(Over::Guide) { scene.ui.scroll } else { scene.ui.guide_scroll }
 }
 
-/// Returns the area for the text, the lines of the text, and the range of lines that are pinned
-/// below the text because they would be out of view. The open question is always pinned, and new
-/// feedback is pinned until the user scrolls.
+/// Returns three things: the area for the text, the lines of the text, and the range of lines to
+/// pin. Pinned lines would otherwise be scrolled out of view, and are drawn at a fixed position
+/// below the text. The open question is always pinned, and new feedback is pinned until the user
+/// scrolls.
 fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usize>) {
     let inside = margin(area);
     let (lines, [matters, asks]) = whole(scene, inside.width.into());
@@ -89,8 +90,8 @@ fn parts(scene: &Scene<'_>, area: Rect) -> (Rect, Vec<Line<'static>>, Range<usiz
     let now = match () {
         () if matters.is_empty() || scroll > 0 || scene.ui.page == Some(Over::Guide) => asks,
         () if asks.is_empty() => matters,
-        // Above the question, pin as many whole paragraphs as fit. If none fits, pin the end of one
-        // paragraph.
+        // Pin as many whole paragraphs of the feedback as fit above the question. If not even one
+        // fits, pin the end of the last paragraph.
         () => {
             let space = asks.end.saturating_sub(most).clamp(matters.start, asks.start);
             (space..asks.start).find(|row| *row > 0 && lines[row - 1].width() == 0).unwrap_or(space)
@@ -260,7 +261,8 @@ fn whole(scene: &Scene<'_>, width: usize) -> (Vec<Line<'static>>, [Range<usize>;
         let first = page.begin();
         page.question_in_rows(question);
         page.word(question, true);
-        // An answered question stays pinned only while its answer is new.
+        // After a question is answered, it stays pinned only while the feedback on that answer is
+        // the latest feedback.
         if scene.ui.open_question().is_some() {
             asks = first..page.lines.len();
         } else if is_new(question) {
@@ -345,8 +347,8 @@ impl Page<'_> {
         }
     }
 
-    /// Adds the feedback on an answer. If the answer cannot be checked yet and `full` is set, also
-    /// says what to do next.
+    /// Adds the feedback on an answer. If the answer cannot be checked yet and the `full` argument
+    /// is true, also says what to do next.
     fn word(&mut self, question: &QuestionLine, full: bool) {
         let (scene, choice) = (self.scene, chosen(question));
         match &question.outcome {
@@ -428,8 +430,8 @@ impl Page<'_> {
         let choices: Vec<_> =
             choices.map(|(choice, digit)| self.choice(question, digit, choice)).collect();
         let needs = |choice: &[Span<'_>; 2]| 3 + choice.iter().map(Span::width).sum::<usize>();
-        // The choices follow the question on its row if they fit, but never after an explanation or
-        // in presentation mode.
+        // Put the choices on the same row as the question if they fit. Never do so after an
+        // explanation or in presentation mode.
         let all = choices.iter().map(needs).sum::<usize>().saturating_sub(3);
         let is_told =
             self.scene.ui.hall.is_some() || matches!(question.outcome, Outcome::Otherwise(_));

@@ -53,8 +53,9 @@ impl Lab {
 }
 
 impl EventLoop {
-    /// Opens a lab on another thread. If `reset` is `Some`, first drops the open lab that `reset`
-    /// holds (if any), then resets the progress and deletes the world.
+    /// Opens a lab on another thread. If the `reset` argument is `Some`, the lab's progress is
+    /// reset and its world is deleted first. If the lab is currently open, the caller passes it
+    /// inside `reset`, so that it is closed before the reset.
     pub(super) fn open(&mut self, lab: &str, reset: Option<Option<Lab>>) {
         self.opening += 1;
         let (host, mail, opening) = (Arc::clone(&self.host), self.mail.clone(), self.opening);
@@ -193,8 +194,8 @@ fn begin(
     Ok(opened)
 }
 
-/// Reads the progress of a lab. Fails if it would be impossible to save progress later, so that the
-/// user loses no work.
+/// Reads the progress of a lab. Fails if progress could not be saved later, so that the user does
+/// not start work that would be lost.
 fn load_progress(lab: &str) -> Result<Progress, String> {
     Progress::load(&progress::folder(), lab).map_err(|error| error.to_string())
 }

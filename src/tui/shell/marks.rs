@@ -156,8 +156,8 @@ mod tests {
         }
     }
 
-    /// The command that entered the container is reported first. Each command has the directory in
-    /// which it was typed.
+    /// The command that enters a container is reported before the commands that are typed inside
+    /// it. Each command is reported with the directory in which it was typed.
     #[test]
     fn commands_inside_a_container_are_reported() {
         let said = "\x1b]133;D;0;/\x07# \x1b]133;C;8  lxc-attach web\x07\x1b]133;D;0;web:/\x07# \x1b]133;C;1  ls\x07a\r\n\x1b]133;D;0;web:/\x07# \x1b]133;C;2  ls; exit\x07a\r\n\x1b]133;D;0;/\x07# ";

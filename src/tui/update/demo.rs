@@ -107,7 +107,7 @@ pub fn letter(ui: &mut Ui) -> Option<Effect> {
 }
 
 /// Applies a new view of the lab in presentation mode. Announces the title of a new step, and shows
-/// an answer once it is confirmed or a check has determined it.
+/// the answer to a question once that answer is confirmed or a check has determined it.
 pub fn lesson(ui: &mut Ui, world: &World, old: Option<&View>) -> Option<Effect> {
     let (Some(new), Some(hall)) = (ui.lesson.clone(), &mut ui.hall) else { return None };
     let lang = ui.texts.lang();
@@ -167,8 +167,9 @@ fn advance(ui: &mut Ui, world: &World, key: KeyCode) -> Vec<Effect> {
             return clear.into_iter().collect();
         }
         Next::Wish(wish @ (Wish::Skip | Wish::Undo)) => {
-            // Discarding the presenter's work takes two presses of PgDn. Space and Enter never
-            // discard work, because those keys are also typed in the shell.
+            // An action that discards the presenter's work must be confirmed by pressing PgDn a
+            // second time. Space and Enter never trigger such an action, because those keys are
+            // also typed in the shell.
             let what = ui.texts.get(if wish == Wish::Undo { "again-undo" } else { "hall-skip" });
             let again = ui.texts.with("again", &[("key", "PgDn".into()), ("what", what.into())]);
             if key != KeyCode::PageDown || notice.is_none_or(|notice| notice.text != again) {

@@ -108,7 +108,7 @@ fn act_in_present(ui: &mut Ui, world: &World, verb: Verb, sure: bool) -> Vec<Eff
     }
 }
 
-/// Shows the cost of a verb and waits for Enter.
+/// Shows what the verb will cost or discard, and waits for the user to confirm with Enter.
 pub fn ask_to_confirm(ui: &mut Ui, verb: Verb, args: &[(&str, FluentValue<'_>)]) {
     ui.lent = true;
     let id = match verb {
@@ -147,8 +147,8 @@ pub fn act(ui: &mut Ui, world: &World, verb: Verb) -> Vec<Effect> {
             None => ui.turned += 1,
         },
         Verb::Share => {
-            // In presentation mode, share the whole lecture, because it was public. Otherwise share
-            // only the last minute.
+            // In presentation mode, save the whole lecture to the moment file, because the audience
+            // has already seen all of it. Otherwise save only the last minute.
             let how_much = ui.hall.as_ref().map(|_| "--whole".to_owned());
             let words = [
                 "moment".into(),

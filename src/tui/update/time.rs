@@ -9,8 +9,8 @@ use crate::tui::screen_state::Ui;
 use crate::tui::theme::Paint;
 use crate::world::{Event, What, World};
 
-/// How long before a key moment its replay starts, in microseconds. `SLOWER` is the speed of the
-/// replay as a power of two.
+/// `BEFORE` is how long before a key moment its replay starts, in microseconds. `SLOWER` is the
+/// speed of the replay as a power of two.
 const BEFORE: u64 = 1_200_000;
 const SLOWER: i32 = -2;
 /// How long slow motion continues after a key moment, in microseconds. The time is doubled in

@@ -89,9 +89,11 @@ pub fn typed(ui: &mut Ui, key: KeyEvent) -> Vec<Effect> {
     if bytes.is_empty() { vec![] } else { vec![Effect::Type(bytes)] }
 }
 
-/// Makes the shell visible. If `runs` is true, a command is starting, so this also uncovers the
-/// diagram and dismisses the notice about the previous command. Any typing dismisses the feedback
-/// on the last answer and the notice about what happened while the lab was closed.
+/// Makes the shell visible. Also dismisses the feedback on the last answer, and the notice about
+/// what happened while the lab was closed.
+///
+/// The `runs` argument is true if a command is starting. In that case, also uncovers the diagram
+/// and dismisses the notice about the previous command.
 fn reveal_shell(ui: &mut Ui, runs: bool) {
     ui.notice.take_if(|_| runs);
     ui.matter.take_if(|matter| matches!(matter, Matter::Answer(_) | Matter::Returned));

@@ -14,13 +14,13 @@ use crate::lab::session::QuestionLine;
 use crate::tui::digits;
 use crate::tui::pty::{Output, Pty};
 
-/// The screen counts as idle after `STILL` has passed without output. An animated screen is never
-/// idle, so it is read after `GLANCE`.
+/// The screen counts as idle once it has produced no output for the duration `STILL`. An animated
+/// screen never becomes idle, so it is read after the duration `GLANCE`.
 const STILL: Duration = Duration::from_millis(100);
 const GLANCE: Duration = Duration::from_millis(300);
 /// The left margin of the guide when it is next to the diagram.
 const MARGIN: u16 = 2;
-/// The columns at which the gap between the guide and the diagram can be.
+/// The range of columns in which to look for the gap between the guide and the diagram.
 const GAP: std::ops::RangeInclusive<u16> = 46..=86;
 
 /// The program on a terminal.
@@ -144,7 +144,8 @@ impl Glass {
 
     /// Returns true if the whole question is visible, with a digit before each option.
     pub fn asks(&self, question: &QuestionLine) -> bool {
-        // An option whose text is its own digit is shown only once.
+        // If an option's text starts with the digit that selects it, the screen shows that digit
+        // only once.
         let rest = |text: &'_ str, digit| {
             text.strip_prefix(digit)
                 .filter(|rest| !rest.starts_with(char::is_numeric))

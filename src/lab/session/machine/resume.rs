@@ -67,18 +67,21 @@ impl Machine {
         Vec::new()
     }
 
-    /// Rebuilds the checklist from the journal, which may have commands that were never saved.
+    /// Rebuilds the checklist from the journal, because the journal may contain commands that were
+    /// not saved in the progress file.
     fn rebuild_checklist(&mut self, seen: &Observation) {
         let lines = self.view.step().lines.clone();
         let record = self.record();
         let (saved, substitutes) = (std::mem::take(&mut record.typed), record.ran.clone());
         self.apply_attempts(seen);
-        // The journal does not show whether a read-only command was run when it was due.
+        // A read-only command counts only if it was run at the right time, which the journal does
+        // not show. Keep such a command ticked only if the progress file says that it was done.
         let mut done = self.record().typed.clone();
         done.retain(|line| !lines[*line].looks || saved.contains(line));
         self.set_checklist(done);
-        // If a command's postcondition is false, assume that the command was run too early, unless
-        // it was saved as done.
+        // If the journal has a command but its postcondition is false, assume that the student ran
+        // the command too early and untick it. Commands that the progress file marks as done stay
+        // ticked.
         let was_unsaved = |i: usize| Some(!saved.contains(&i) || lines[i].leads_to().is_some());
         self.watch.facts = (0..lines.len()).map(was_unsaved).collect();
         self.apply_postconditions(seen);
@@ -113,8 +116,9 @@ impl Machine {
         self.prepare(true, purpose)
     }
 
-    /// Replays the step's commands from the first one, as far as they are in the `done` set. A `cd`
-    /// cannot be replayed, because it would have to run in the student's shell.
+    /// Replays the step's commands in order, and stops at the first command that is not in the
+    /// `done` set. If those commands include a `cd`, the step restarts instead, because a `cd`
+    /// would have to run in the student's shell.
     pub(super) fn replay(&mut self, done: BTreeSet<usize>) -> Vec<Effect> {
         let lines = self.view.step().lines.iter().enumerate();
         let lines: Vec<_> = lines.take_while(|(i, _)| done.contains(i)).collect();

@@ -10,7 +10,8 @@ use crate::lab::session::protocol::Effect;
 use crate::lab::session::view::{Phase, Probe};
 
 impl Machine {
-    /// Starts a check. The checklist is updated first, which also detects a blocked world.
+    /// Starts checking the step. The checklist is updated first. That update also detects a paused
+    /// process or another fault that would make the checks hang.
     pub(super) fn check(&mut self, now: Instant) -> Vec<Effect> {
         if self.view.phase.is_open() {
             self.begin_round(now, false, true)
@@ -25,8 +26,8 @@ impl Machine {
         self.probe(0)
     }
 
-    /// Evaluates one check. If the step's work is done, the questions are resolved before the
-    /// checks of those questions are evaluated.
+    /// Evaluates one check. If it is the check of a question and the step's work is done, the
+    /// questions are resolved first.
     fn probe(&mut self, index: usize) -> Vec<Effect> {
         let is_question = matches!(self.view.step().checks[index].kind, Kind::Predicted(_));
         let resolve =
@@ -71,13 +72,15 @@ impl Machine {
             record.passed_at = Some(time);
         }
         self.view.mistake = None;
-        // Storing the evidence reads the disks, so it happens after the screen has the verdict.
+        // Storing the evidence requires a slow disk scan, so do it after the result has been sent
+        // to the screen.
         let seal = !(was_done || repeat && is_demo);
         self.enter_passed().into_iter().chain(seal.then_some(Effect::Seal { repeat })).collect()
     }
 
-    /// Marks the step as failed. No mistake is reported if only an answer is missing. A reported
-    /// mistake that requires a restart is not replaced.
+    /// Marks the step as failed. If the only problem is an unanswered question, no mistake is
+    /// reported. If a mistake that requires a restart is already being reported, no other mistake
+    /// replaces it.
     fn fail(&mut self) -> Vec<Effect> {
         if !self.view.is_told_for_good() {
             self.view.mistake = None;

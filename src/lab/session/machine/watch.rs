@@ -21,12 +21,12 @@ use crate::world::{Event, What, World};
 /// The minimum pause between rounds. After a slow round, the pause is 20 times as long as the round
 /// took.
 const PAUSE: Duration = Duration::from_millis(250);
-/// The additional pause while only heartbeats arrive. It saves work, because each round searches
-/// all the events of the step. It is also how long a volume gets to heal itself before the checks
-/// run automatically.
+/// The additional pause between rounds while the only new events are heartbeats. The pause saves
+/// work, because each round searches all the events of the step. The same delay gives a volume time
+/// to heal itself before the checks run automatically.
 const QUIET: Duration = Duration::from_secs(10);
-/// How long a mistake must persist before the student is asked to restart. Many such states are
-/// transient.
+/// How long a mistake must persist before the student is asked to restart the step. Many conditions
+/// that look like such a mistake disappear by themselves.
 const DEBOUNCE: Duration = Duration::from_secs(2);
 /// The number of commands to remember. Also the maximum length of a student's command that is shown
 /// in the checklist.
@@ -40,7 +40,8 @@ pub(super) struct Watch {
     /// The number of the last event that a round has covered.
     observed: u64,
     backlog: Backlog,
-    /// The earliest time for a round that no command has caused.
+    /// The earliest time at which the timer may start a round. A student's command starts a round
+    /// regardless of this time.
     not_before: Instant,
     /// Whether the student has typed anything in this step.
     pub has_typed: bool,
@@ -50,8 +51,8 @@ pub(super) struct Watch {
     attempts: Vec<Attempt>,
     /// The last known value of each command's postcondition.
     pub facts: Vec<Option<bool>>,
-    /// For each command whose postcondition became true: the number of the last event before the
-    /// change, and the wall time at which the change was noticed.
+    /// Maps each listed command whose postcondition became true to two values: the number of the
+    /// last event before the change, and the wall time at which the change was noticed.
     reached: BTreeMap<usize, (u64, u64)>,
 }
 
@@ -67,7 +68,7 @@ enum Backlog {
 #[derive(Debug)]
 pub(super) struct Round {
     began: Instant,
-    /// Whether the student has asked for a verdict, which follows the round.
+    /// Whether the student has asked for the step to be checked. The checks run after this round.
     then_check: bool,
     /// The world that the round observed.
     world: Arc<World>,
@@ -121,7 +122,8 @@ impl Machine {
         self.watch.backlog == Backlog::Changes || self.view.doubt.is_some()
     }
 
-    /// Returns true if no command is left, the work is not done, and nothing on screen says why.
+    /// Returns true if the student has run all the commands but the step's work is not done, and
+    /// the screen shows no failed check that explains why.
     fn needs_explanation(&self) -> bool {
         self.view.has_stalled() && !self.view.misses()
     }
@@ -161,9 +163,10 @@ impl Machine {
         vec![Effect::Observe(self.query(thorough))]
     }
 
-    /// Chooses what to evaluate. A displayed result must not go stale, so a failed check is always
-    /// re-evaluated, and a passed check is re-evaluated after each command. Questions and `client`
-    /// checks are never re-evaluated here; a client's request would appear in the diagram.
+    /// Chooses what to evaluate in a round. A displayed result must not go stale, so a failed check
+    /// is always re-evaluated, and a passed check is re-evaluated after each command. The checks of
+    /// questions are never re-evaluated here. Neither are `client` checks, because their requests
+    /// would appear in the diagram.
     pub(super) fn query(&mut self, thorough: bool) -> Query {
         let lab = self.view.lab.clone();
         let step = &lab.steps[self.view.at];
@@ -195,7 +198,8 @@ impl Machine {
         let effects = match input {
             Input::Observed(seen) if seen.blocked.is_some() => {
                 self.apply_attempts(&seen);
-                // Report only that the world is blocked, because any further query would hang.
+                // A fault is blocking the world. Report only that fault, because any further query
+                // would hang.
                 (self.view.mistake, self.view.doubt) = (seen.blocked, None);
                 self.record().attempts += u32::from(round.then_check);
                 self.watch.not_before = now + PAUSE;
@@ -247,7 +251,8 @@ impl Machine {
         let suspected = self.view.doubt.take();
         let Some(found) = found else { return };
         let step = self.view.step();
-        // A container is often stopped only to be started again.
+        // Also wait before reporting a stopped container, because students often stop a container
+        // just to start it again.
         let is_transient =
             step.remedy(&found) == Some(Remedy::Restart) || found.key == "process.gone_container";
         let is_declared = step.mistakes.iter().any(|mistake| mistake.say == found.key);
@@ -284,9 +289,9 @@ impl Machine {
         Vec::new()
     }
 
-    /// Moves the start of the step forward if the nodes have swapped roles before the student has
-    /// done anything, so that the commands name the right nodes. A step that began with two leaders
-    /// is about those two nodes, so its start is not moved.
+    /// Treats the current state as the start of the step if the nodes have swapped roles before the
+    /// student has done anything. The listed commands then name the right nodes. This is not done
+    /// if the step began with two leaders, because such a step is about those two nodes.
     fn follow_roles(&mut self, world: &Arc<World>) {
         let names = selector::names(world);
         let can_move =
@@ -328,8 +333,8 @@ impl Machine {
     pub(super) fn apply_attempts(&mut self, seen: &Observation) {
         let lab = self.view.lab.clone();
         let lines = &lab.steps[self.view.at].lines;
-        // Running a command can make its own `after` condition false, so the command is also due if
-        // the condition held in the previous round.
+        // Running a command can make its own `after` condition false. A command therefore also
+        // counts as run at the right time if its condition held in the previous round.
         let was_due = |i: usize| self.view.due.get(i) == Some(&true);
         let due: Vec<_> = seen.due.iter().enumerate().map(|(i, due)| *due || was_due(i)).collect();
         let offered = self.view.mistake.as_ref().and_then(|_| self.view.next_command(Lang::En));
@@ -361,13 +366,15 @@ impl Machine {
         self.view.failed.clear();
         let lines = &self.view.step().lines;
         let did_work = added.iter().any(|i| !lines[*i].looks && lines[*i].leads_to().is_none());
-        // The work may need time to take effect, so earlier failures are not shown in the meantime.
+        // The last command may need time to take effect, so clear the results of earlier failed
+        // checks in the meantime.
         if did_work && self.view.has_stalled() {
             self.view.probes.fill(Probe::Waiting);
         }
     }
 
-    /// Records the command that made a postcondition true, if it was not the listed one.
+    /// If the student made a postcondition true with a command other than the listed one, records
+    /// the command that they used.
     fn note_substitutes(&mut self) {
         for (line, moment) in self.watch.reached.clone() {
             let cause = self.substitute(line, moment);
@@ -379,11 +386,13 @@ impl Machine {
         }
     }
 
-    /// Finds the command that the student ran in place of a listed command.
+    /// Finds the command that the student ran in place of a listed command. The `noticed` argument
+    /// is the time at which the postcondition was seen to be true, and `before` is the number of
+    /// the last event before the postcondition changed.
     ///
-    /// The substitute must have started by the time `noticed`, when the postcondition was seen to
-    /// be true. It must also have the same verb as the listed command, or have ended after event
-    /// number `before`. A command is recorded when it ends, which can be after it takes effect.
+    /// The substitute must have started by the time `noticed`. It must also have the same verb as
+    /// the listed command, or have ended after event number `before`. A command is recorded when it
+    /// ends, which can be after it takes effect.
     fn substitute(&self, line: usize, (before, noticed): (u64, u64)) -> Option<String> {
         let (listed, attempts) = (&self.view.step().lines[line], &self.watch.attempts);
         if attempts.iter().any(|attempt| attempt.exact[line] == Some(true)) {

@@ -96,8 +96,9 @@ pub fn command(line: &str, turn: Turn, theme: &Theme, width: usize) -> Vec<Line<
     rows.into_iter().enumerate().map(row).collect()
 }
 
-/// Breaks a command into rows. The first row, and any row that follows a break at a space, is
-/// `first` columns wide. The other rows are `width` columns wide.
+/// Breaks a command into rows. The `first` argument is the width of the first row and of any row
+/// that follows a break at a space. The `width` argument is the width of a row that continues a
+/// word.
 fn broken(line: &str, first: usize, width: usize) -> Vec<String> {
     let (mut rows, mut rest, mut space) = (Vec::new(), line.to_owned(), first);
     while columns(&rest) > space {
@@ -109,8 +110,9 @@ fn broken(line: &str, first: usize, width: usize) -> Vec<String> {
                 .map(|(at, _)| at)
                 .find(|at| *at > 0 && !quoted(*at))
         };
-        // The shell keeps a `\` inside single quotes, so close the quotes before the break and
-        // reopen them after it. Prefer to break after a space, which is easier to retype.
+        // Inside single quotes, the shell treats `\` as an ordinary character and not as a line
+        // continuation. So close the quotes before the break and reopen them after it. Prefer to
+        // break after a space, which is easier to retype.
         let in_quotes = || {
             let fits = head(&rest, space.saturating_sub(2));
             let blank = fits.rfind(' ').map(|at| at + 1).filter(|at| *at > 2);
@@ -147,8 +149,9 @@ fn is_code(line: &Line<'_>) -> bool {
     words.peek().is_some() && words.all(|s| line.style.patch(s.style).add_modifier.contains(CODE))
 }
 
-/// Returns an owned copy of a line. In the copy, a code span cannot be broken if it fits on one
-/// row. Also drops the space that a line break in the source leaves between Chinese characters.
+/// Returns an owned copy of a line. If a code span fits on one row, its spaces become non-breaking,
+/// so that wrapping keeps it together. Also drops the space that a line break in the source leaves
+/// between Chinese characters.
 fn own(line: Line<'_>, width: usize) -> Line<'static> {
     let text = |i: usize| line.spans.get(i).map_or("", |span| &span.content).chars();
     let is_kept =
