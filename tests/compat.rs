@@ -1,4 +1,4 @@
-//! Earlier releases' commands, stored data and public Rust paths keep working.
+//! Tests that the commands, stored data and public Rust paths of earlier releases keep working.
 //!
 //! The tests compare ids, values, points and status, but not the wording of messages.
 

@@ -347,9 +347,9 @@ fn containers_stop_with_their_world() {
     }
 }
 
-/// The container's half of part (c) of the homework: a volume is bound into the container and also
-/// mounted inside it. Writes reach every brick, and the file system type distinguishes the volume
-/// from a brick.
+/// Covers the container side of part (c) of the homework. A volume is bind-mounted into the
+/// container, and the container also mounts the volume itself. Writes reach every brick, and the
+/// file system type distinguishes the volume from a brick.
 #[test]
 fn a_volume_in_a_container() {
     for who in everybody() {
@@ -383,8 +383,9 @@ fn a_volume_in_a_container() {
     }
 }
 
-/// At a terminal, `lxc-attach` opens one in the container with the same size and working control
-/// keys, and returns the shell's exit code. `lxc-console` shows a login, and Ctrl-A q leaves it.
+/// When run at a terminal, `lxc-attach` opens a terminal of the same size in the container. Control
+/// keys work there, and `lxc-attach` returns the shell's exit code. `lxc-console` shows a login
+/// prompt, and Ctrl-A q leaves the console.
 #[test]
 fn at_a_terminal() {
     if !has_busybox() {

@@ -1,5 +1,5 @@
-//! `terrarium run` on the machines that students have: it starts in any folder, shares only safe
-//! ones, and explains every failure.
+//! Tests `terrarium run` on the kinds of machine that students have. It must start in any folder,
+//! share only safe folders with the world, and explain every failure.
 
 mod common;
 
@@ -100,7 +100,8 @@ fn a_failure_to_open_names_the_cause_and_the_remedy() {
     }
 }
 
-/// Like NFS 4.1, ramfs has no extended attributes. The mounts exist only in the test's namespace.
+/// The test uses ramfs in place of NFS 4.1, because neither has extended attributes. The mounts
+/// exist only in the test's namespace.
 #[test]
 fn worlds_move_to_a_local_folder_if_the_home_cannot_hold_them() {
     let home = Home::of(Who::User);

@@ -20,7 +20,7 @@ mount_volume() { mkdir -p /mnt/$1; mount -t glusterfs server1:/$1 /mnt/$1; }
 healed() { ! g volume heal $1 info | grep -q '^Number of entries: [^0]'; }
 "#;
 
-/// Runs a script in the world `old` of a home, and fails the test if the script fails.
+/// Runs a script in the saved world named `old`, and fails the test if the script fails.
 fn run_in(home: &Home, script: &str) {
     let script = format!("{PRELUDE}{script}");
     let mut command = home.terrarium(["run", "--world", "old", "--", "sh", "-c", &script]);

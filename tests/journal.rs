@@ -91,8 +91,9 @@ fn replay_gives_the_same_state() {
     }
 }
 
-/// A moment file holds the end of the running world's journal. Truncated and foreign files are
-/// reported.
+/// Checks that the file written by `terrarium moment` holds the most recent events of the running
+/// world's journal. Reading a truncated file marks it as incomplete, and reading an unrelated file
+/// fails.
 fn a_moment_is_shared(home: &Home, journal: &Path) {
     let wrote = home.terrarium(["moment", "shared"]).output().unwrap();
     assert!(wrote.status.success(), "{}", err(&wrote));
@@ -111,8 +112,8 @@ fn a_moment_is_shared(home: &Home, journal: &Path) {
     assert!(moment::read(&file).is_err());
 }
 
-/// A mount and three bricks report one write over separate connections. However the reports are
-/// reordered, each cause precedes its effect in the state.
+/// A mount and three bricks report one write over separate connections. In whatever order the
+/// reports arrive, the world's state must list each cause before its effect.
 #[test]
 fn a_cause_precedes_its_effect() {
     if std::fs::OpenOptions::new().write(true).open("/dev/fuse").is_err() {
@@ -130,7 +131,7 @@ fn a_cause_precedes_its_effect() {
     assert!(output.status.success(), "{}{}", out(&output), err(&output));
     let mut events =
         journal::read(&home.state().join("terrarium/worlds/way/disk/keeper/journal")).unwrap().1;
-    // The mount's connection is the slowest.
+    // Simulate a slow connection from the mount by moving its events to the end.
     events.sort_by_key(|event| event.who.starts_with("mount:"));
     let world = folded(&events, u64::MAX);
     assert!(world.recent.iter().is_sorted_by_key(|event| event.at));

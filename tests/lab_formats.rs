@@ -95,7 +95,8 @@ fn an_earlier_edition_keeps_its_checks() {
     assert_eq!(second.at_edition("unknown").edition, second.edition);
 }
 
-/// In the first format, `solve` has actions and answers. The test runs them in a real world.
+/// In the first lab format, the `solve` field lists actions and answers. This test runs them in a
+/// real world.
 #[test]
 fn a_lab_in_the_first_format_passes_its_test() {
     let lab = "schema: 1

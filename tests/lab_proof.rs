@@ -21,7 +21,8 @@ fn prove(lab: &std::ffi::OsStr) -> Vec<serde_json::Value> {
     proofs
 }
 
-/// Every step fails at first, passes when solved, and recognises each listed mistake.
+/// The checks of every step fail before the step is done and pass after its solution has run. Each
+/// mistake that the step lists is detected.
 #[test]
 fn every_lab_is_proved_by_machine() {
     let folders =
@@ -54,8 +55,8 @@ fn a_person_does_the_first_step() {
     );
 }
 
-/// A recorded draft uses selectors instead of node names, omits failed commands, and passes its own
-/// test.
+/// A draft lab made from a recording uses selectors instead of node names, omits failed commands,
+/// and passes `terrarium lab test`.
 #[test]
 fn a_recorded_step_is_a_lab() {
     // Root may only run in a directory that other users cannot access.

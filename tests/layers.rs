@@ -50,7 +50,7 @@ const IMPURE: &[&str] = &[
     "crate::sys",
 ];
 const PURE: &[&str] = &["raft", "union", "volume", "container"];
-/// The drivers inside the pure modules.
+/// The submodules that may perform I/O although their parent modules are pure.
 const DRIVERS: &[&str] = &[
     "raft/server",
     "union/mount",
@@ -307,7 +307,8 @@ fn there_are_no_import_cycles() {
     assert!(found.is_empty(), "these import each other:\n{}", found.join("\n"));
 }
 
-/// Every import syntax is recognised. Comments, test modules and uses of a parent do not count.
+/// Every import syntax is recognised. Comments, test modules and a submodule's imports from its
+/// parent do not count.
 #[test]
 fn a_planted_cycle_is_found() {
     let all = |b: &str| {
@@ -335,7 +336,8 @@ fn a_planted_cycle_is_found() {
     }
 }
 
-/// Forbidden imports are found in a core, a driver and the screen, and allowed ones pass.
+/// Forbidden imports are detected in a pure module, in a driver and in the screen's code. Allowed
+/// imports are not reported.
 #[test]
 fn a_planted_import_is_found() {
     for (layer, source, violation) in [

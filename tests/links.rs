@@ -18,9 +18,10 @@ fn in_a_world(script: &str) -> String {
 /// Waits until the link switch (port 7000) has the given number of connections.
 const SWITCHED: &str = "switched() { until [ $(grep -c ':1B58 01 ' /proc/net/tcp) = $1 ]; do sleep 0.01; done; echo $1; }\n";
 
-/// A link bypasses the link switch until it gets a rule, even after a client has watched the world.
-/// Four links are in use: from the leader to both followers, and back. The test gives three links a
-/// rule, and two of those three are in use whichever node is the leader.
+/// Traffic on a link bypasses the link switch until the link gets a fault rule, even if a client
+/// has subscribed to the world's events. Four links are in use: from the leader to both followers,
+/// and back. The test adds rules to three links, chosen so that two of the three are in use
+/// whichever node is the leader.
 #[test]
 fn only_a_link_with_a_rule_goes_through_the_switch() {
     let rules =

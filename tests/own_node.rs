@@ -1,4 +1,4 @@
-//! `terrarium raft test` against correct nodes, nodes with planted mistakes, and broken programs.
+//! `terrarium raft test` against correct nodes, nodes with deliberate bugs, and broken programs.
 
 mod common;
 

@@ -129,8 +129,8 @@ impl Copy {
     }
 }
 
-/// Returns true if a suite fails with variant `number` enabled, stopping at the first failure. A
-/// number past the last variant enables none.
+/// Returns true if a suite fails with variant `number` enabled, stopping at the first failure. If
+/// `number` is higher than the last variant's number, no variant is enabled.
 fn catches(program: &Path, suite: &str, number: usize) -> bool {
     let mut command = Command::new(program);
     command.args([&format!("{suite}::"), "--test-threads", "2"]).env("BROKEN", number.to_string());

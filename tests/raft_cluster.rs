@@ -37,7 +37,7 @@ struct Tally {
     unknown: AtomicI64,
 }
 
-/// 10,000 SETs by 16 clients through a follower, while the leader is killed twice and started
+/// 16 clients send 10,000 SETs through a follower, while the leader is killed twice and started
 /// again. No acknowledged write is lost, each INCR counts once, and all logs are equal afterwards.
 #[test]
 fn no_acknowledged_write_is_lost_when_leaders_are_killed() {
@@ -339,7 +339,8 @@ fn the_events_of_a_write_form_a_causal_chain() {
     );
 }
 
-/// Routing the nodes through the switch and back loses no request and causes no election.
+/// Rerouting the nodes' traffic through the link switch, and then directly again, loses no request
+/// and causes no election.
 #[test]
 fn rerouting_a_peer_loses_nothing() {
     let mut cluster = Cluster::new(3);

@@ -128,8 +128,8 @@ fn a_volume_with_a_dead_brick() {
     }
 }
 
-/// A killed glusterd stays dead, but its brick is restored. A mount that got its volfile from that
-/// glusterd now uses another glusterd.
+/// A killed glusterd stays dead, but the brick on its server is restarted. A mount that got its
+/// volfile from that glusterd now uses another glusterd.
 #[test]
 fn a_brick_is_restored_without_its_glusterd() {
     for who in everybody() {
@@ -137,7 +137,8 @@ fn a_brick_is_restored_without_its_glusterd() {
         die(&home, begin(&home, &format!("{VOLUME}; lab kill server1/glusterd")));
         let script = "cat /mnt/gv0/file; lab status | awk '/^server1.* running/ {print $1}'";
         assert_eq!(again(&home, script), "one\nserver1:/data/brick1/gv0\n", "{who:?}");
-        // A mount is restored even if none of its servers is running, and works once they are.
+        // A mount is restored even if none of its servers is running, and it starts working once
+        // the servers are running again.
         again(&home, "lab kill server1 server2 server3");
         let asked = "LC_ALL=C cat /mnt/gv0/file 2>&1 | grep -o 'not connected'; \
             lab start server1 server2 server3; \

@@ -90,8 +90,8 @@ fn run_is_transparent() {
     }
 }
 
-/// Whenever the outermost process is killed with SIGKILL, no process, mount or file outside the
-/// state directory remains. The next run cleans the state directory.
+/// No matter when the outermost process is killed with SIGKILL, it leaves behind no process, no
+/// mount, and no file outside the state directory. The next run cleans the state directory.
 #[test]
 fn kill_9_leaves_nothing() {
     for who in everybody() {
@@ -121,7 +121,7 @@ fn kill_9_leaves_nothing() {
 }
 
 /// If the outermost process is killed while the world is running, the guard removes the world's
-/// folder and root's cgroup at once.
+/// folder at once, and also the world's cgroup if root opened the world.
 #[test]
 fn the_guard_cleans_up() {
     for who in everybody() {
@@ -169,7 +169,7 @@ fn keys_stay_outside() {
     }
 }
 
-/// Two running worlds are isolated from each other, and `enter` needs the name of one.
+/// Two running worlds are isolated from each other, and `enter` then requires a world's name.
 #[test]
 fn two_worlds_are_isolated() {
     for who in everybody() {
@@ -224,8 +224,8 @@ fn two_worlds_are_isolated() {
     }
 }
 
-/// A world in the background is stopped when it reads from the terminal. `worlds stop` still ends
-/// it, even if its keeper is stopped too.
+/// A world that runs as a background job is suspended when it reads from the terminal. `worlds
+/// stop` still ends the world, even if its keeper is suspended too.
 #[test]
 fn a_stopped_world_is_ended() {
     for who in everybody() {

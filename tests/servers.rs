@@ -38,7 +38,8 @@ fn open_saved(release: &str, function: &str) {
     if !(has_fuse() && has_tools(&["bash", "tar"])) {
         return;
     }
-    // Version 1 gave root's files the host's IDs, as tar does here. Version 2 used other IDs.
+    // Run as root only for a version 1 world. Version 1 stored root's files with the host's IDs,
+    // which matches what tar does here, but version 2 used other IDs.
     for who in everybody().into_iter().filter(|who| *who == Who::User || release == "9d4259f") {
         let home = Home::of(who);
         let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/compat/fixtures");
@@ -110,7 +111,8 @@ fn a_version_2_world_keeps_the_mounts_of_its_servers() {
     open_saved("c42274f1", "version_2");
 }
 
-/// A volume weights bricks by size, so servers with unequal roots would get unequal shares.
+/// All servers' root file systems must have the same size. A volume weights bricks by size, so
+/// otherwise the servers would get unequal shares of the files.
 #[test]
 fn all_servers_have_roots_of_the_same_size() {
     let script = "stat -f -c %b /; lab on server2 stat -f -c %b /";

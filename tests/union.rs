@@ -358,8 +358,8 @@ done
     );
 }
 
-/// A program that removes entries while listing them sees each one, although the first removal
-/// copies the directory up.
+/// A program that removes entries while listing a directory still sees every entry, even though the
+/// first removal causes a copy-up of the directory.
 #[test]
 fn names_are_removed_while_they_are_listed() {
     run_script(
@@ -379,8 +379,9 @@ umount mnt
     );
 }
 
-/// If a large directory is only listed, the union caches few attributes and watches only the names
-/// in the directory. Changes made directly in a branch must still be visible.
+/// If a large directory is listed but its files are not accessed, the union caches few attributes
+/// and watches only for changes to the directory's list of names. Changes made directly in a branch
+/// must still be visible.
 #[test]
 fn a_large_directory_that_is_only_listed_shows_direct_changes() {
     run_script(
@@ -443,8 +444,8 @@ umount mnt
     );
 }
 
-/// `copy_file_range` by an ordinary user clears set-id bits like a write, and ordinary users do not
-/// see `trusted.*` attributes.
+/// When an ordinary user calls `copy_file_range`, the set-id bits are cleared, as they are by a
+/// write. Ordinary users do not see `trusted.*` attributes.
 #[test]
 fn an_ordinary_caller_copies_into_a_file_and_lists_attributes_as_on_any_file_system() {
     run_script(
@@ -610,7 +611,8 @@ umount mnt
     );
 }
 
-/// The branch file is replaced behind the union's back, so a read request would see the new data.
+/// The test overwrites the file directly in its branch. If the read reached the union instead of
+/// the page cache, it would return the overwritten data.
 #[test]
 fn a_new_file_is_read_back_from_the_page_cache() {
     run_script(

@@ -191,8 +191,9 @@ fn without_quorum_all_operations_fail_with_enotconn() {
     assert_eq!(files.write(file, 0, &Bytes::from_static(b"y")).map(drop), Err(libc::ENOTCONN));
 }
 
-/// Even a quorum must refuse a write if all its replicas are stale. Otherwise the stale replicas
-/// would blame the good replica, which already blames them.
+/// A write must be refused if all reachable replicas are stale, even if they form a quorum.
+/// Otherwise the stale replicas would blame the good replica, which already blames them, and the
+/// file would be in split-brain.
 #[test]
 fn a_quorum_of_stale_replicas_refuses_writes() {
     let mut world = World::new(3, 3);

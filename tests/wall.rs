@@ -104,7 +104,8 @@ fn in_world(home: &Home, script: &str) -> Output {
     home.terrarium(["run", "--world", "kept", "--", "sh", "-c", script]).output().unwrap()
 }
 
-/// A world cannot modify the paths that the next start relies on, so planted links have no effect.
+/// A world cannot modify the paths that the next start relies on, so symbolic links that it leaves
+/// behind have no effect on that start.
 #[test]
 fn planted_links_lead_nowhere() {
     for who in everybody() {
@@ -136,13 +137,14 @@ fn planted_links_lead_nowhere() {
     }
 }
 
-/// A world cannot inject input into the outer terminal, use the login's keys, or reach the
-/// hypervisor.
+/// A world cannot inject input into the outer terminal, use the keyrings of the login session, or
+/// reach the hypervisor.
 #[test]
 fn terminal_injection_and_other_escapes_are_blocked() {
     for who in everybody() {
         let home = Home::of(who);
-        // The filter answers before the kernel, which would return ENXIO or ENOTTY here.
+        // The error must come from the seccomp filter. Without the filter, the kernel would return
+        // ENXIO or ENOTTY here.
         for attempt in ["paste", "deafen", "mute", "keys", "machine", "modem"] {
             assert!(
                 tries(&home, attempt, Path::new("")).contains("not permitted"),
@@ -231,8 +233,8 @@ fn the_home_is_hidden_except_for_see_folders() {
     }
 }
 
-/// A world runs in the cgroup of the login session. It must not get access to that cgroup, because
-/// `cgroup.kill` would end the session.
+/// A world runs in the cgroup of the login session. The world must not get access to that cgroup,
+/// because writing to `cgroup.kill` would end the session.
 #[test]
 fn host_cgroups_are_unreachable() {
     let home = Home::of(Who::User);
@@ -322,8 +324,8 @@ fn with_77<'a>(command: &'a mut Command, file: &fs::File) -> &'a mut Command {
     }
 }
 
-/// `kill 0` signals the caller's process group, which must not be that of the script that called
-/// `run`.
+/// `kill 0` signals the caller's process group. Inside a world, it must not reach the script that
+/// called `terrarium run`.
 #[test]
 fn kill_0_stays_inside() {
     for who in everybody() {
@@ -338,8 +340,8 @@ fn kill_0_stays_inside() {
     }
 }
 
-/// A process inside can open the descriptors of init. The world must still end with the command or
-/// with `run`.
+/// A process in the world can open init's descriptors through /proc. Even then, the world must end
+/// when the command or `terrarium run` ends.
 #[test]
 fn no_world_outlives_its_opener() {
     for who in everybody() {
@@ -491,8 +493,8 @@ fn unsafe_working_folders_are_refused() {
                 .unwrap();
             assert_eq!(status.code(), Some(125), "{who:?}: PATH has {path:?}");
         }
-        // The user also runs the programs in a `PATH` folder on the host, even if that folder is
-        // below the working folder.
+        // A folder on `PATH` must stay read-only even if it is below the working folder, because
+        // the user also runs its programs on the host.
         let tools = home.work().join("venv/bin");
         fs::create_dir_all(&tools).unwrap();
         fs::set_permissions(&tools, fs::Permissions::from_mode(0o777)).unwrap();
@@ -681,8 +683,8 @@ fn changes_to_etc_are_saved_or_reported() {
     }
 }
 
-/// If namespaces are refused, `doctor` reports that single cause and its fix, not all of its
-/// consequences.
+/// If namespaces are refused, `doctor` reports only that cause and how to fix it, and does not list
+/// the other checks that fail as a result.
 #[test]
 fn doctor_reports_only_the_root_cause() {
     let home = Home::of(Who::User);

@@ -19,7 +19,7 @@ use terrarium::sandbox::shims;
 #[path = "../common/mod.rs"]
 mod common;
 
-/// The number of containers that share one image in the union row.
+/// The number of containers that share one image in the union mount measurement.
 const CROWD: usize = 10;
 
 /// Times starting and attaching to a container, compared with bare namespaces and real LXC.

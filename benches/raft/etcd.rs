@@ -1,8 +1,9 @@
 //! A minimal gRPC client for etcd, with just enough HTTP/2 for one call at a time per connection.
 //!
-//! A call is a HEADERS frame and a DATA frame, and the response ends with the frame that ends the
-//! stream. Request headers are sent as literals (RFC 7541, §6.2.2), so there is no compression
-//! state. Response headers are not decoded: a response without a message counts as an error.
+//! A call is a HEADERS frame and a DATA frame, and the response is complete when a frame with the
+//! `END_STREAM` flag arrives. Request headers are sent as literals (RFC 7541, §6.2.2), so there is
+//! no compression state. Response headers are not decoded: a response without a message counts as
+//! an error.
 
 use std::net::SocketAddr;
 use std::process::{Command, Stdio};
@@ -51,8 +52,9 @@ pub fn start() -> std::io::Result<Trio> {
     })
 }
 
-/// Calls `Maintenance.Status` and returns true if the member is the leader. Field 1 of the response
-/// is the header, whose field 2 is the member's id. Field 4 of the response is the leader's id.
+/// Calls `Maintenance.Status` and returns true if the member is the leader. The member's own id is
+/// field 2 of the header, which is field 1 of the response. The leader's id is field 4 of the
+/// response.
 async fn leads(address: SocketAddr) -> std::io::Result<bool> {
     let mut etcd = Etcd::connect(address).await?;
     let status = etcd.call("/etcdserverpb.Maintenance/Status", &[]).await?;

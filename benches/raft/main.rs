@@ -4,8 +4,8 @@
 //! Each system has three nodes on loopback, with fsync and 100-byte values. There are N closed-loop
 //! clients, each with its own connection to the leader. A client either writes its own keys or
 //! makes linearizable reads. The systems take turns, and the median of the rounds is shown. The
-//! same loop drives both, and only the protocol differs: RESP for our nodes, gRPC ([`etcd`]) for
-//! etcd.
+//! same client loop drives both systems, and only the protocol differs: RESP for our nodes, gRPC
+//! ([`etcd`]) for etcd.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -51,8 +51,8 @@ enum Work {
     Put,
     /// Linearizable reads.
     Get,
-    /// The time from `kill -9` of the leader to the next acknowledged write. It is reported as
-    /// failovers per second.
+    /// The time from `kill -9` of the leader to the next acknowledged write. It is reported as its
+    /// reciprocal, in failovers per second.
     Failover,
 }
 

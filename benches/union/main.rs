@@ -2,10 +2,11 @@
 //! directory trees in one run.
 //!
 //! Each peer mounts an empty writable branch over a shared read-only branch. The plain directory
-//! (`native`) is a copy of that branch. Each *group* of rows gets a new mount, so in a row marked
-//! `first` the mount's caches are cold while the underlying files are in the page cache. Every
-//! round measures each group on all peers in random order, and the table shows the median. Ratios
-//! are relative to kernel overlayfs if it is available, and otherwise to the plain directory.
+//! (`native`) is a copy of the read-only branch. Each *group* of rows gets a new mount. In a row
+//! marked `first`, the mount's caches are therefore cold, but the underlying files are in the page
+//! cache. Every round measures each group on all peers in random order, and the table shows the
+//! median. Ratios are relative to kernel overlayfs if it is available, and otherwise to the plain
+//! directory.
 //!
 //! The benchmark uses its own mount namespace and, for an ordinary user, a user namespace. A peer
 //! that is not installed or cannot run is skipped with a message.

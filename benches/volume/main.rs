@@ -169,7 +169,8 @@ fn first(args: &[OsString]) -> Result<ExitCode, String> {
 
 fn measure_all(args: &Args, base: &Path) -> Result<(), String> {
     let mut measured = Measured::default();
-    // Vary the names between runs, because ext4 chooses a directory's block group by its name.
+    // Use different directory names in each run, because ext4 chooses a directory's block group
+    // from the directory's name.
     let tag = base.to_string_lossy().rsplit('-').next().unwrap_or_default().to_owned();
     for round in 0..args.rounds {
         for name in ["native", "glusterfs", "ours"] {
@@ -231,7 +232,7 @@ fn shed(place: &Path) {
     }
 }
 
-/// Returns the peer's name for its directory, such as `glusterfs` for `…/glusterfs-0`.
+/// Extracts the peer's name from the path of its directory: `…/glusterfs-0` gives `glusterfs`.
 fn peer_name(place: &Path) -> &str {
     place.file_name().and_then(|n| n.to_str()).and_then(|n| n.split('-').next()).unwrap_or_default()
 }

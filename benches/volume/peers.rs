@@ -32,7 +32,7 @@ pub trait Peer {
 }
 
 pub fn unmount(at: &Path) {
-    // A plain directory is not mounted.
+    // Ignore errors, because the plain directory is not a mount point.
     let _ = nix::mount::umount2(at, nix::mount::MntFlags::MNT_DETACH);
 }
 
@@ -185,7 +185,8 @@ impl Peer for Real {
     fn stop(&mut self) {
         let _ = gluster(&["volume", "stop", "gv0"]);
         let _ = gluster(&["volume", "delete", "gv0"]);
-        // The PID namespace hides all processes other than the benchmark's own.
+        // This kills only the benchmark's own processes, because its PID namespace hides all
+        // others.
         let _ = run("pkill", &["-9", "-x", "glusterd|glusterfs|glusterfsd"]);
         let _ = until("glusterd to end", || run("pgrep", &["-x", "glusterd"]).is_err());
     }

@@ -205,7 +205,7 @@ fn heal(bench: &mut Bench<'_>, scale: &Scale, note: Note<'_>) -> Result<(), Stri
     Ok(())
 }
 
-/// Returns the number of inodes on a brick that blame a replica.
+/// Returns the number of inodes on a brick whose changelog marks some replica as needing a heal.
 fn pending(brick: &Path) -> usize {
     let index = fs::read_dir(brick.join(".glusterfs/indices/xattrop"));
     let names = index.into_iter().flatten().flatten().map(|e| e.file_name());

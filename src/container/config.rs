@@ -72,8 +72,8 @@ fn read_at(
 
 /// Parses one line. `at` is its position, for error messages.
 pub(crate) fn entry_of(line: &str, at: String) -> Result<Entry, Malformed> {
-    // If the `=` after the key is missing, an `=` in the value must not be treated as the
-    // separator.
+    // A line such as `KEY a=b` lacks the `=` after its key. Do not mistake the `=` in its value for
+    // the separator.
     let Some((key, value)) = line.split_once('=').filter(|(key, _)| !key.trim().contains(' '))
     else {
         return Err(Malformed { at, why: explain("container-not-key-value", line).to_string() });
@@ -121,8 +121,9 @@ const RENAMED: &[(&str, &str)] = &[
     ("lxc.syslog", "lxc.log.syslog"),
 ];
 
-/// Returns `text` with the value of some entries replaced. `replace` gets the current name of each
-/// key and its value. Comments and all other lines are kept as they were written.
+/// Returns `text` with the value of some entries replaced. `replace` is called for each entry with
+/// the key's current (LXC 2.1 or later) name and the value. Comments and all other lines are kept
+/// as they were written.
 pub(crate) fn rewrite(text: &str, mut replace: impl FnMut(&str, &str) -> Option<String>) -> String {
     let rewritten = |line: &str| {
         let entry = entry_of(line.trim(), String::new()).ok();

@@ -54,7 +54,8 @@ pub struct Mounted {
     pub target: String,
     /// The source path of a bind mount, or else the device name in `/proc/mounts`.
     pub source: String,
-    /// The actual file system type. A volume is `fuse.glusterfs`, whereas a brick is not.
+    /// The actual file system type. It is `fuse.glusterfs` for a mounted volume, but not for a bind
+    /// mount of a brick's directory.
     pub fstype: String,
     /// True if the container mounted this volume itself and the volume's client process has ended.
     #[serde(default)]
@@ -70,7 +71,8 @@ pub struct Details {
     pub layers: Vec<String>,
     /// The addresses with their prefix lengths, such as `10.0.3.10/24`.
     pub addresses: Vec<String>,
-    /// The namespaces that the container does not share, such as `pid` → `pid:[4026532201]`.
+    /// The container's own namespaces (those that it does not share), such as `pid` →
+    /// `pid:[4026532201]`.
     pub namespaces: BTreeMap<String, String>,
     /// The first few processes: the process id inside the container and the command line.
     pub processes: Vec<(i32, String)>,

@@ -3,8 +3,8 @@
 //! A container needs a shell and its tools, a few files in `/etc`, mount points for `/proc`, `/sys`
 //! and `/dev`, and a program for PID 1. The tools come from a static BusyBox if the host has one,
 //! and otherwise from the host's own programs and their libraries. The text files are in
-//! `assets/rootfs`: every image gets those in `files/`, and each distribution has a directory that
-//! adds to or replaces them.
+//! `assets/rootfs`: every image gets those in `files/`, and each distribution has its own
+//! directory, whose files are added to the common ones or replace them.
 //!
 //! Nothing is downloaded, so an image only resembles its distribution. [`Recipe::says`] explains
 //! that to the user.
@@ -71,8 +71,8 @@ pub struct Recipe {
     pub says: String,
 }
 
-/// The host programs that an image gets if the host has no static BusyBox. The image gets [`EXTRA`]
-/// whether or not the host has BusyBox.
+/// The host programs that are copied into an image if the host has no static BusyBox. [`EXTRA`] is
+/// copied even if the host has BusyBox.
 pub const TOOLS: &str = "\
     bash sh dash cat chgrp chmod chown clear cmp cp cut date dd df diff dirname basename du echo \
     env expr false find free getent grep groups gzip head hostname id install ip kill less ln ls \
@@ -132,7 +132,8 @@ impl Recipe {
         for folder in ["files", template] {
             items.extend(texts(folder, name));
         }
-        // The first link to a path wins, so this program takes precedence over BusyBox applets.
+        // If two links have the same path, the first one is kept. The links to this program
+        // therefore take precedence over BusyBox applets.
         items.extend(helpers(distribution, host));
         items.extend(tools(distribution, host));
         if let Some(Item::Text(_, _, hosts)) =

@@ -41,7 +41,8 @@ pub struct Layers {
 }
 
 impl Layers {
-    /// Checks that no path contains a character that separates mount options or layers.
+    /// Checks that no path contains a character that is used as a separator between mount options
+    /// or between layers.
     pub(crate) fn new(
         backend: Backend,
         lower: Vec<String>,

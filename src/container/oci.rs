@@ -1,14 +1,14 @@
 //! The metadata of container images: an OCI layout, or the output of `docker save`.
 //!
 //! An image is a list of layers and a configuration that says what to run. Each layer is a tar
-//! archive that adds files or hides those of lower layers. A layer hides files with AUFS whiteouts
+//! archive that adds files or hides files of lower layers. A layer hides files with AUFS whiteouts
 //! (`.wh.NAME`, and `.wh..wh..opq` for a whole directory), so an unpacked layer can serve directly
 //! as a union branch, shared by all containers made from the image.
 //!
 //! An image is untrusted. This module verifies the digests of the metadata, and the runtime
-//! verifies those of the layers. Only the command, environment, working directory and user are
-//! written to the container's config, and each value is quoted. Signatures and encrypted layers are
-//! not supported.
+//! verifies the digests of the layers. Only the command, environment, working directory and user
+//! are written to the container's config, and each value is quoted. Signatures and encrypted layers
+//! are not supported.
 //!
 //! See the OCI image specification 1.1 (image-layout, manifest, config, layer).
 
@@ -221,7 +221,8 @@ impl Process {
     pub fn config(&self, has_init: bool) -> Result<String, Message> {
         let mut lines = Vec::new();
         for entry in self.env.iter().flatten() {
-            // A name without a value would import a variable from the user's environment.
+            // Refuse a variable that has no value, because in an LXC config it would import the
+            // value from the user's environment.
             let is_name = |name: &str| !name.is_empty() && quoted(name) == name;
             let pair = entry.split_once('=').filter(|(name, _)| is_name(name));
             let (name, value) =

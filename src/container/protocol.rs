@@ -41,7 +41,7 @@ pub enum Reply {
         /// The most recent output that nobody has seen, typically the login prompt.
         backlog: Vec<u8>,
     },
-    /// The exit code of init. The monitor sends it without a request to the client that holds the
+    /// The exit code of init. The monitor sends this reply unprompted, to the client that holds the
     /// console.
     Ended(i32),
 }

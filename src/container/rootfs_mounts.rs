@@ -7,8 +7,8 @@
 //! path or symbolic link can lead outside.
 //!
 //! The container then enters its own user namespace with a copy of these mounts. The kernel locks
-//! the copy, so root in the container cannot remove a mask, make a read-only root writable, or
-//! mount a new `/proc` without masks.
+//! the copy, so root in the container cannot remove a mask (a mount that hides a part of `/proc` or
+//! `/sys`), make a read-only root writable, or mount a new `/proc` without masks.
 //!
 //! See lxc.container.conf(5), mount_namespaces(7) and pivot_root(2).
 

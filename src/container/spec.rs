@@ -12,8 +12,8 @@ use super::values::{self, boolean, command, count, number, signal};
 use super::wording::explain;
 use crate::i18n::Message;
 
-/// The capabilities that every container loses, because they act on the host. The names are those
-/// of `lxc.cap.drop`, and the numbers are those of capabilities(7).
+/// The capabilities that every container loses, because they would affect the host. The names are
+/// those of `lxc.cap.drop`, and the numbers are those of capabilities(7).
 pub const DROPPED: &[(&str, i32)] = &[
     ("sys_module", 16),
     ("sys_rawio", 17),
@@ -40,7 +40,8 @@ const UNSUPPORTED: &str = "\
 pub struct Spec {
     pub name: String,
     /// The path of the root directory, regardless of what is mounted there. For a layered root,
-    /// this is the writable layer until the runtime replaces it with the mount point.
+    /// this is at first the path of the writable layer. The runtime later replaces it with the path
+    /// at which the layers are mounted.
     pub rootfs: String,
     /// The layers of an `overlay:` or `aufs:` root.
     pub layers: Option<Layers>,

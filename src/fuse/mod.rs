@@ -60,7 +60,7 @@ impl Kernel {
         self.can_expire.load(Relaxed)
     }
 
-    /// Returns another descriptor of the device, for a session to serve.
+    /// Returns a duplicate descriptor of the FUSE device, from which a FUSE session reads requests.
     pub fn device(&self) -> io::Result<OwnedFd> {
         self.device.try_clone().map(OwnedFd::from)
     }
@@ -89,7 +89,7 @@ impl Kernel {
     }
 
     /// Makes the kernel revalidate a name at its next use. A kernel without `FUSE_HAS_EXPIRE_ONLY`
-    /// evicts it instead, as [`Kernel::throw_out`] does.
+    /// evicts the name instead, as [`Kernel::throw_out`] does.
     pub fn expire(&self, parent: u64, name: &OsStr) {
         self.entry(parent, name, if self.can_expire() { EXPIRE_ONLY } else { 0 });
     }
@@ -119,7 +119,8 @@ impl Kernel {
         );
     }
 
-    /// Invalidates an object's attributes. This is safe while a request for it is pending.
+    /// Invalidates an object's attributes. This is safe even while a request for that object is
+    /// pending.
     pub fn forget_attributes(&self, ino: u64) {
         self.notify(
             INVAL_INODE,

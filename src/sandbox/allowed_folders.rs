@@ -17,11 +17,11 @@ const SYSTEM: &[&str] = &[
     "bin", "boot", "dev", "etc", "home", "lib", "lib64", "opt", "proc", "root", "run", "sbin",
     "snap", "srv", "sys", "tmp", "usr", "var", "var/tmp",
 ];
-/// System folders whose subfolders are never writable either.
+/// System folders that a world may not write to, including all of their subfolders.
 const CLOSED: &[&str] =
     &["bin", "boot", "dev", "etc", "lib", "lib64", "proc", "run", "sbin", "sys", "usr"];
-/// Entries that identify a Windows or macOS home directory, such as WSL or a virtual machine may
-/// share with Linux.
+/// Names of entries that identify a Windows or macOS home directory. Such a directory can be
+/// visible in Linux under WSL or in a virtual machine.
 const FOREIGN_HOME_MARKS: &[&str] = &["AppData", "NTUSER.DAT", "Library/Keychains"];
 
 /// Why a folder cannot be shared with a world.
@@ -135,8 +135,8 @@ fn holds_foreign_home(folder: &Path) -> bool {
 
 /// Checks that `folder` is below a folder that only root can enter. When root opens a world, the
 /// files that the world creates belong to root. A program with file capabilities would then give
-/// those capabilities to any user who can run it. The mode of `folder` itself is ignored, because
-/// the world can change it.
+/// those capabilities to any user who can run it. The mode of `folder` itself is ignored, because a
+/// process in the world can change that mode.
 pub fn is_roots_alone(folder: &Path) -> Result<()> {
     let closed = |dir: &Path| {
         dir.metadata().is_ok_and(|found| found.uid() == 0 && found.mode() & 0o077 == 0)

@@ -3,10 +3,10 @@
 //! These cgroups limit the number of processes and let containers have cgroups of their own. An
 //! ordinary user's world has no cgroups; its user namespace limits its processes instead.
 //!
-//! In each hierarchy of `CONTROLLERS`, the world gets a cgroup `terrarium-NAME` that sets the
-//! limit. The world sees only the child cgroup `inside`, which is mounted as the root of the
-//! hierarchy. Cgroup v2 allows processes only in leaf cgroups, so with v2 the processes are in
-//! `inside/world`.
+//! In each hierarchy listed in `CONTROLLERS`, the world gets a cgroup `terrarium-NAME`, on which
+//! the process limit is set. The world sees only the child cgroup `inside`, which is mounted as the
+//! root of the hierarchy. Cgroup v2 allows processes only in leaf cgroups, so with v2 the processes
+//! are in `inside/world`.
 //!
 //! The cgroups are removed when the world closes. If the guard process was killed too, the empty
 //! cgroups remain until the next start. The v1 freezer is not delegated, because a process frozen
@@ -22,16 +22,17 @@ use super::{Result, While, id_map::NOBODYS, is_host_root};
 const MOUNTED: &str = "/sys/fs/cgroup";
 /// The cgroup v1 hierarchies that a world uses.
 const CONTROLLERS: &[&str] = &["pids", "memory", "cpu"];
-/// How many times to try creating a cgroup. A new cgroup is empty, like that of a dead world, so
-/// another world that is starting may remove it.
+/// How many times to try creating a cgroup. Retries are needed because a starting world removes
+/// empty cgroups as leftovers of dead worlds, and so may remove a cgroup that another world has
+/// just created.
 const HEALERS: usize = 8;
 /// The cgroup that is delegated to the world. It is a child of the cgroup that sets the limit.
 const INSIDE: &str = "inside";
 /// In cgroup v2, the child of `INSIDE` that contains the world's processes.
 const LEAF: &str = "world";
 
-/// Returns the directories of the hierarchies that the host's root uses: one per controller in v1,
-/// or the single one of v2.
+/// Returns the directories of the cgroup hierarchies for a world opened by the host's root: one per
+/// controller with cgroup v1, or the single hierarchy of cgroup v2.
 fn hierarchies() -> Vec<PathBuf> {
     let mounted = Path::new(MOUNTED);
     if !is_host_root() {
@@ -130,8 +131,8 @@ pub fn remove(world: &str) {
     hierarchies().iter().for_each(|hierarchy| clear(&group(hierarchy, world)));
 }
 
-/// Removes the cgroups that killed worlds have left behind. Unlike the cgroups of a running world,
-/// they contain no processes.
+/// Removes the cgroups that killed worlds have left behind. A cgroup counts as left behind if it
+/// contains no processes.
 pub fn heal() {
     for hierarchy in hierarchies() {
         let groups = fs::read_dir(hierarchy).into_iter().flatten().filter_map(io::Result::ok);

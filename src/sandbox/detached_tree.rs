@@ -7,8 +7,8 @@
 //!
 //! 1. *Take* everything from the host, using only paths that the world cannot modify.
 //! 2. *Leave* the host's file system.
-//! 3. *Put* the trees in place. By now every path, and every planted link, resolves inside the
-//!    world.
+//! 3. *Put* the trees in place. By now every path resolves inside the world, even if it leads
+//!    through a malicious symbolic link.
 
 use std::ffi::CStr;
 use std::fs::{self, File};

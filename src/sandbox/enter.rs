@@ -46,7 +46,8 @@ pub const FAILED: u8 = 125;
 /// Moves this single-threaded process into the namespaces of the world at `place`. The PID
 /// namespace is an exception: only the children of this process will be in it.
 pub fn join(place: &Place) -> Result<()> {
-    // Otherwise processes inside could open this process's descriptors through /proc before exec.
+    // Otherwise processes in the world could open this process's descriptors through /proc before
+    // it calls exec.
     prctl::set_dumpable(false).when(|| "making this process non-dumpable")?;
     let keeper = keeper(place)?;
     let pidfd = open_pid(keeper)?;
@@ -93,7 +94,7 @@ fn hold_streams_read_only() {
         if is_read(&fd) {
             lseek(&held, lseek(fd, 0, Whence::SeekCur).ok()?, Whence::SeekSet).ok()?;
         }
-        // SAFETY: both are open.
+        // SAFETY: both descriptors are open.
         unsafe { libc::dup2(held.as_raw_fd(), fd.as_raw_fd()) };
         Some(())
     };
@@ -191,8 +192,8 @@ enum Group {
     Foreground,
 }
 
-/// Returns true if we may hand over the terminal. We may not in a pipeline, because the other
-/// commands use the terminal too.
+/// Returns true if we may hand the terminal over to the command. This is false in a pipeline,
+/// because the pipeline's other commands use the terminal too.
 fn has_terminal() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal() && holds_terminal()
 }
@@ -210,8 +211,9 @@ fn terminal() -> Option<BorrowedFd<'static>> {
 }
 
 /// Turns off the modes of full-screen programs: alternate screen, hidden cursor, bracketed paste,
-/// mouse reports and application keys. The sequence enters the alternate screen first, because
-/// sending the code to leave it while on the main screen would move the cursor.
+/// mouse reports and application keys. The sequence enters the alternate screen before leaving it,
+/// because the code for leaving would move the cursor if the terminal were already on the main
+/// screen.
 const RESET_MODES: &str =
     "\x1b[?1049h\x1b[?1049l\x1b[?25h\x1b[?1;1000;1002;1003;1006;2004l\x1b>\x1b[0m";
 
@@ -229,16 +231,16 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 /// Discards the terminal's replies to queries from inside the world. The outer shell would
 /// otherwise read those replies as typed input.
 ///
-/// A terminal replies in order. This function therefore moves the cursor to random positions, which
-/// no process in the world could predict, and asks the terminal to report each position. It
-/// discards all input that precedes the reports, including type-ahead. The last position is the
-/// bottom right corner, which gives the terminal's real size even if a process in the world has
-/// changed the recorded size.
+/// A terminal replies to queries in order, so a known reply can mark the end of the old ones. This
+/// function moves the cursor to random positions, which no process in the world could predict, and
+/// asks the terminal to report each position. It discards all input that precedes the reports,
+/// including type-ahead. The last position is the bottom right corner, which gives the terminal's
+/// real size even if a process in the world has changed the recorded size.
 pub fn forget_answers() {
     // A dumb terminal does not reply, so discard only the input that is already waiting.
     let is_dumb = std::env::var_os("TERM").is_none_or(|term| term == "dumb");
     let timeout = if is_dumb { Duration::ZERO } else { REPLY_TIMEOUT };
-    // In a pipeline, other commands read the terminal too.
+    // Do not query the terminal in a pipeline, because the other commands read from it too.
     let is_piped =
         fstat(std::io::stdout()).is_ok_and(|out| out.st_mode & libc::S_IFMT == libc::S_IFIFO);
     let Some(terminal) = terminal().filter(|_| holds_terminal() && !is_piped) else { return };
@@ -364,8 +366,8 @@ fn environment(world: &str) -> Vec<(OsString, OsString)> {
     kept.chain(new).chain(prompt).chain([("PATH".into(), path())]).collect()
 }
 
-/// Returns the command's exit code. If Ctrl-C killed the command, this process dies of SIGINT too;
-/// otherwise a loop in the outer shell would continue.
+/// Returns the command's exit code. If Ctrl-C killed the command, this function instead kills this
+/// process with SIGINT. Otherwise a loop in the outer shell would keep running after Ctrl-C.
 pub fn end_as(code: u8, argv: &[OsString]) -> ExitCode {
     if code == 128 + Signal::SIGINT as u8 && !argv.is_empty() {
         // SAFETY: the default action replaces no handler.
@@ -393,9 +395,9 @@ fn forwarded() -> SigSet {
 /// Runs the closure `inside` in a child process and waits for the child. Returns its exit code, or
 /// 128 plus the number of the signal that killed it.
 ///
-/// Signals are blocked here and forwarded to the child. When the child stops, this whole process
-/// group stops too, because the user's shell would hang otherwise. Afterwards the terminal is
-/// returned to its original owner.
+/// Signals are blocked here and forwarded to the child. When the child is suspended, this process
+/// suspends its own process group too, because the user's shell would hang otherwise. Afterwards
+/// the terminal is returned to its original owner.
 pub fn attend(inside: impl FnOnce() -> u8) -> Result<u8> {
     let was = terminal().and_then(|terminal| Some((terminal, fstat(terminal).ok()?)));
     let code = wait_for(in_child(inside)?, &mut Group::Ours);
@@ -423,9 +425,9 @@ fn wait_for(child: Pid, group: &mut Group) -> Result<u8> {
     }
 }
 
-/// Handles a stopped child: stops this whole job and resumes the child when the job continues. If
-/// the child stopped only because it needs the terminal, and we hold the terminal, hands the
-/// terminal over instead.
+/// Handles a child that has been suspended. Normally this suspends the whole job, and resumes the
+/// child when the job continues. But if the child was suspended only because it needs the terminal,
+/// and we hold the terminal, this gives the terminal to the child instead.
 fn stop_with(child: Pid, signal: Signal, group: &mut Group) {
     let asks = *group == Group::Own && matches!(signal, Signal::SIGTTIN | Signal::SIGTTOU);
     if !(asks && holds_terminal()) {

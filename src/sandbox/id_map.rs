@@ -6,8 +6,8 @@
 //! the child waits.
 //!
 //! The host's root is mapped to an unused range of IDs ([`NOBODYS`]). If it were mapped to itself,
-//! everything that the kernel allows to UID 0 by number, such as writing to `/proc/sys`, would be
-//! allowed inside.
+//! the world could do everything for which the kernel checks only that the UID is 0, such as
+//! writing to `/proc/sys`.
 
 use std::fs::{self, File};
 use std::io;
@@ -38,8 +38,8 @@ pub(super) const RANGE: u32 = 65536;
 /// SSSD assigns IDs up to 2000200000, and systemd gives containers IDs up to 1879048191. FreeIPA's
 /// subordinate IDs start at 2147483648.
 pub const NOBODYS: u32 = 2_100_000_000;
-/// The owner of a pinned working folder (see `working_folder`). The folder's mount maps this ID,
-/// but the world's user namespace does not.
+/// The ID that temporarily owns a pinned working folder (see `working_folder`). The folder's
+/// ID-mapped mount includes this ID, but the world's user namespace does not.
 pub(super) const PINNED_OWNER: u32 = NOBODYS + RANGE;
 
 /// How the ids of a new user namespace are mapped.
@@ -97,7 +97,8 @@ pub fn become_root() -> Result<()> {
 /// Returns a user namespace that maps the [`NOBODYS`] range. On a mount that is ID-mapped through
 /// this namespace, files owned by the host's root appear to be owned by the world's root.
 pub fn nobodys() -> Result<OwnedFd> {
-    // The child is killed long before the sleep ends.
+    // The child only has to stay alive until its namespace has been opened. It is killed long
+    // before the sleep ends.
     let child = in_namespaces(CloneFlags::empty(), Some(Ids::Mounts), || u8::from(sleep(60) == 0))?;
     let namespace = File::open(format!("/proc/{child}/ns/user"));
     let _ = kill(child, Signal::SIGKILL);
@@ -108,10 +109,11 @@ pub fn nobodys() -> Result<OwnedFd> {
 /// Makes the world's root ([`NOBODYS`]) the owner of files that this process creates from now on.
 /// The process keeps its capabilities.
 pub fn make_for_nobody() -> Result<()> {
-    // In each half, the first word is the effective set and the second is the permitted set
-    // (capget(2), version 3).
+    // The capability sets come in two 32-bit halves. In each half, the first word is the effective
+    // set and the second is the permitted set (capget(2), version 3).
     let (mut header, mut halves) = ([0x2008_0522_u32, 0], [[0_u32; 3]; 2]);
-    // SAFETY: plain numbers, and pointers to live values of the sizes that this version has.
+    // SAFETY: the arguments are plain numbers, or pointers to live values of the sizes that version
+    // 3 requires.
     let done = unsafe {
         libc::setfsgid(NOBODYS);
         libc::setfsuid(NOBODYS);

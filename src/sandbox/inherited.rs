@@ -1,10 +1,10 @@
-//! What every process gives up before it enters a world, through [`super::init`] or
-//! [`super::enter`].
+//! Before a process enters a world, through [`super::init`] or [`super::enter`], it gives up the
+//! following:
 //!
 //! * Descriptors. Only standard input, output and error are kept. None of them may be a directory,
 //!   because `..` would lead from there to the rest of the host.
-//! * The session keyring (session-keyring(7)), which holds the keys of the login and is inherited
-//!   across all namespaces.
+//! * The session keyring (session-keyring(7)), which holds the keys of the user's login session and
+//!   is inherited across all namespaces.
 //! * Core dumps (core(5)), because many hosts run a handler as root for each crash.
 //! * The system calls that [`seccomp`] blocks.
 
@@ -21,7 +21,8 @@ use nix::unistd::{chdir, dup2_stderr, dup2_stdin, dup2_stdout, setsid};
 use super::{Error, Result, seccomp};
 use crate::i18n::Message;
 
-/// Applies the restrictions listed above. Call [`close_the_rest`] as well for the descriptors.
+/// Applies the restrictions listed above. It does not close the descriptors, so call
+/// [`close_the_rest`] as well.
 ///
 /// # Errors
 /// Fails if a restriction cannot be applied. The process must not continue in that case.

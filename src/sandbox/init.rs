@@ -1,7 +1,7 @@
 //! PID 1 of the world: starts the keeper, reaps orphans, and exits when the outermost process does.
 //!
-//! It does as little as possible, because the kernel kills every process of the world when it
-//! exits.
+//! Init does as little as possible, because if init exits, the kernel kills every process of the
+//! world.
 
 use std::ffi::{CString, OsString};
 use std::fs;

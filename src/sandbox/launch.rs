@@ -1,9 +1,10 @@
 //! The outer stage: starts a world from the host.
 //!
 //! [`open`] forks the launcher and waits until the world's keeper is listening. The process that
-//! calls it is the *opener*. Two channels connect the opener to the world:
+//! calls `open` is the *opener*. Two channels connect the opener to the world:
 //!
-//! * On the pipe `ready`, the stages write either `ready` or the reason why they failed.
+//! * On the pipe `ready`, the starting world writes either the word `ready` or the reason why it
+//!   failed to start.
 //! * The opener holds one end of the socket pair `alive`, and the guard and init watch for that end
 //!   to close. A pipe would not work here: a process in the world could reopen the opener's end
 //!   through `/proc` and keep the world alive.
@@ -61,8 +62,8 @@ pub struct Opened {
 
 /// Opens a world and waits until its keeper listens.
 pub fn open(spec: &Spec) -> Result<Opened> {
-    // SAFETY: this process has one thread. The variable is set if we were started from the shell of
-    // a world without namespaces, and then refers to that other world's keeper.
+    // SAFETY: this process has one thread. The variable must be removed because, if we were started
+    // from the shell of a world without namespaces, it refers to that other world's keeper.
     unsafe { std::env::remove_var("TERRARIUM_KEEPER") };
     old_layout::upgrade(&spec.place)?;
     let pair = socketpair(AddressFamily::Unix, SockType::Stream, None, SockFlag::SOCK_CLOEXEC);
@@ -234,8 +235,8 @@ fn inner_stage(spec: &Spec, channels: [RawFd; 2], socket: OwnedFd) -> Result<u8>
     let inner = CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWPID | CloneFlags::CLONE_NEWNET;
     let mut inner = inner | CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWIPC;
     // The owner of a cgroup namespace may mount its cgroups and kill everything in them. An
-    // ordinary user's world lives in the cgroups of the login session, so it gets no such namespace
-    // and is not allowed to create one.
+    // ordinary user's world runs in the cgroups of the login session. To protect that session, such
+    // a world gets no cgroup namespace and is not allowed to create one.
     if is_host_root() {
         inner |= CloneFlags::CLONE_NEWCGROUP
     } else {

@@ -33,9 +33,11 @@ const WRITABLE_IF_PRESENT: &[&str] = &[
     "etc/yum.repos.d",
     "etc/systemd/system",
 ];
-/// A tmpfs that holds the layers while they are built. No path leads to it afterwards.
+/// A tmpfs that holds the layers while they are built. Afterwards, the tmpfs cannot be reached by
+/// any path.
 const SCRATCH: &str = ".layers";
-/// Where the layers that are saved in the world's folder are mounted while the layers are built.
+/// The temporary mount point, used while the layers are built, of the layers saved in the world's
+/// folder.
 const SAVED: &str = ".layers/kept";
 /// Files in the host's `/var` that exceed this size are not copied.
 const MAX_COPY_BYTES: u64 = 1 << 16;
@@ -135,8 +137,8 @@ fn copy(dir: &Path, to: &Path, subdirectories: &mut Vec<PathBuf>) {
 /// Mounts an overlay of `lower` whose changes go to `store`. `relative` is the overlay's final
 /// location. Returns the overlay and whether it is new.
 ///
-/// The world controls the contents of the directory `upper`, so paths in that directory are used
-/// only while the overlay is new.
+/// Processes in the world can put anything into the directory `upper`, including symbolic links.
+/// This function therefore uses paths inside `upper` only if the overlay has just been created.
 fn overlay(lower: &Path, relative: &Path, store: &Path) -> Result<(Tree, bool)> {
     let [upper, work] = ["upper", "work"].map(|name| store.join(name));
     make_dirs(&work)?;

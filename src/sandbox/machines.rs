@@ -48,8 +48,9 @@ pub fn free_loopback() -> Result<String> {
 
 /// Returns true if a connection may be accepted.
 ///
-/// Without namespaces, every user of the host can reach the world's addresses. In that case the
-/// kernel's connection table must show that the other end belongs to the same user.
+/// Without namespaces, every user of the host can reach the world's addresses. In that case, a
+/// connection is accepted only if `/proc/net/tcp` shows that its other end belongs to the user who
+/// runs this process.
 pub fn admits(other: SocketAddr, own: io::Result<SocketAddr>) -> bool {
     if on_loopback().is_none() {
         return true;

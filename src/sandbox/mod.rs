@@ -6,11 +6,11 @@
 //!    ([`private_root`]) from read-only host directories and the world's writable folders.
 //! 2. The inner stage has its own user, mount, PID, network, UTS and IPC namespaces, and runs
 //!    everything that the user touches. Its user namespace is less privileged than the one that
-//!    made the mounts, so the kernel locks them: they cannot be made writable or be removed. With
-//!    only one stage, the user could undo them.
+//!    made the mounts, so the kernel locks the mounts: they cannot be made writable or be removed.
+//!    With only one stage, the user could undo the mounts.
 //!
-//! The host's root needs no outer user namespace. Its inner one uses IDs that no host account has
-//! ([`id_map`]), and it also gets a cgroup namespace.
+//! If the host's root opens a world, no outer user namespace is needed. The inner user namespace
+//! then uses IDs that no host account has ([`id_map`]), and the world also gets a cgroup namespace.
 //!
 //! The processes, from the outside in:
 //!
@@ -35,7 +35,7 @@
 //! * The servers: [`machines`], [`server`], [`network`], `names`, `server_processes`, `spare_disk`.
 //!
 //! There is no allowlist of system calls. The user namespace is the security boundary, and
-//! [`seccomp`] blocks only the few calls that bypass it.
+//! [`seccomp`] blocks only the few calls that bypass that boundary.
 
 pub mod allowed_folders;
 pub mod cgroup;
@@ -107,8 +107,8 @@ impl<T, E: std::fmt::Display> While<T> for std::result::Result<T, E> {
 /// In the parent, the values that `body` owns are dropped.
 pub fn in_child(body: impl FnOnce() -> u8) -> Result<Pid> {
     let parent = getpid();
-    // The parent may die before the child has set its parent-death signal. A parent in another PID
-    // namespace appears as PID 0.
+    // Checks that the parent is still alive, because it may have died before the child set its
+    // parent-death signal. A parent in another PID namespace appears as PID 0.
     let lives = || [parent, Pid::from_raw(0)].contains(&getppid());
     let body = || if set_pdeathsig(Signal::SIGKILL).is_ok() && lives() { body() } else { 5 };
     // SAFETY: no other thread can hold a lock that the child needs. The child exits without running

@@ -67,8 +67,8 @@ pub(super) fn make_dirs(path: &Path) -> Result<()> {
 
 /// Creates the directory `path` in a file system that the world has been able to modify.
 ///
-/// A file or link in place of one of its components is renamed to `NAME.moved`, so that it can
-/// neither redirect a mount nor stop the world from opening.
+/// If a component of `path` is a file or a link, that entry is renamed to `NAME.moved`, so that it
+/// can neither redirect a mount nor stop the world from opening.
 pub(super) fn make_mount_point(path: &Path) -> Result<()> {
     let mut current = PathBuf::new();
     for component in path.components() {

@@ -6,7 +6,8 @@
 //!
 //! Server1 also holds the addresses of the Raft nodes, the link switch and the servers that have
 //! not been started yet. It holds them as local routes, which `ip addr` does not show. A connection
-//! to an unused server is therefore refused at once instead of timing out.
+//! to an unused server is refused at once, because server1 answers for that address, instead of
+//! timing out.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -27,8 +28,8 @@ const PREFIX: u8 = 16;
 
 /// Brings up the loopback interface and makes the addresses of all machines local.
 ///
-/// If the kernel has no veth or bridge support, the world has no other network than this. The
-/// caller needs `CAP_NET_ADMIN`.
+/// If the kernel has no veth or bridge support, these local addresses are the world's only network.
+/// The caller needs `CAP_NET_ADMIN`.
 pub async fn bring_up() -> Result<()> {
     let configure = || {
         let netlink = Netlink::open()?;
@@ -154,8 +155,8 @@ impl Network {
         Ok(())
     }
 
-    /// Makes a stopped server ignore `ping`. The server still refuses connections, so that clients
-    /// notice the failure at once.
+    /// Makes a stopped server ignore `ping`. Connections to the server are still refused instead of
+    /// timing out, so that clients notice the failure at once.
     pub fn power_off(&self, server: &str) {
         if let Some(mut file) = self.servers.get(server).and_then(|it| it.ignore_ping.as_ref()) {
             let _ = file.write_all(b"1");

@@ -9,8 +9,9 @@
 //! Files are renamed, never copied, so hard links and extended attributes survive. Every step is
 //! atomic and can be repeated, so an interrupted migration continues at the next start.
 //!
-//! Before version 3, all servers shared `/etc`, `/mnt` and `/root`; in version 1 also `/srv`. These
-//! folders now belong to server1, and `adopt_shared_files` gives the others what they relied on.
+//! Before version 3, all servers shared `/etc`, `/mnt` and `/root`; in version 1 they also shared
+//! `/srv`. These folders now belong to server1, and `adopt_shared_files` gives the other servers
+//! the files that they used from these folders.
 
 use std::fs;
 use std::io;
@@ -24,11 +25,11 @@ use crate::sys::{self, Of};
 
 /// Appended to the name of a version 1 folder that could not be merged.
 const LEFTOVER: &str = "version-1";
-/// The file in a server's stored folder that lists, one per line, the server's bricks that are
-/// stored in a folder of server1.
+/// A file in a server's stored folder. It lists, one per line, those bricks of the server whose
+/// data is in a folder of server1.
 const SHARED_BRICKS: &str = "shared-bricks";
-/// The file in a server's stored folder that holds the `/etc/hosts` that the server used to share
-/// with server1.
+/// A file in a server's stored folder. It holds a copy of the `/etc/hosts` that the server used to
+/// share with server1.
 const SHARED_HOSTS: &str = "shared-hosts";
 /// How many levels of `/mnt` are searched for mount points.
 const MOUNT_POINT_DEPTH: usize = 3;
@@ -36,7 +37,8 @@ const MOUNT_POINT_DEPTH: usize = 3;
 /// Converts a version 1 world folder, and leaves a folder of a later version unchanged. The caller
 /// must hold the world's lock.
 ///
-/// A version 1 world could write to its whole folder, so symbolic links are never followed.
+/// A version 1 world could write to its whole folder, so the folder may contain malicious symbolic
+/// links. This function therefore never follows links.
 pub(super) fn upgrade(place: &Place) -> Result<()> {
     if !is_real_dir(&place.dir.join("journal")) || !is_real_dir(&place.disk()) {
         return Ok(());
@@ -104,7 +106,7 @@ fn set_aside(path: &Path) -> io::Result<()> {
         return Ok(());
     }
     let kept = path.with_extension(LEFTOVER);
-    // This does nothing unless a file with the new name already exists.
+    // If a file already has the new name, move that file out of the way.
     mounts::move_aside(&kept);
     fs::rename(path, &kept)?;
     eprintln!("{}", Message::new("sandbox-migration-leftover").with("folder", kept.display()));
@@ -124,8 +126,8 @@ fn give_to_world(top: &Path) -> io::Result<()> {
             copy_trusted_attributes(&path)?;
         }
         lchown(&path, shift(found.uid()), shift(found.gid()))?;
-        // Version 1 had no layers. Layers that a later version created already have the right
-        // owners.
+        // Skip the `layers` folder. Version 1 had no layers, and those that a later version created
+        // already have the right owners.
         if found.is_dir() && path != top.join("layers") {
             for entry in fs::read_dir(&path)? {
                 pending.push(entry?.path());
@@ -152,8 +154,9 @@ fn copy_trusted_attributes(path: &Path) -> io::Result<()> {
 /// Prepares the first start of a server that an earlier release has used. This runs inside the
 /// world and sees server1's files.
 ///
-/// The server gets server1's `/etc/hosts` and the directories in `/mnt` as mount points. Its bricks
-/// in folders that used to be shared stay where they are, and are mounted into the server.
+/// The server gets a copy of server1's `/etc/hosts`, and empty copies of the directories in `/mnt`
+/// to use as mount points. If one of the server's bricks is in a folder that used to be shared, the
+/// brick stays there and is mounted into the server.
 pub(super) fn adopt_shared_files(server: &str, stored: &Path) -> Result<()> {
     if stored.join("root").exists() || !stored.join("glusterd").exists() {
         return Ok(());

@@ -16,7 +16,7 @@
 //! Nothing else of the host is visible, in particular no home directory. A Unix socket accepts
 //! connections even through a read-only mount, and homes are full of sockets (ssh-agent, tmux,
 //! docker). Sockets in the visible folders are covered with `/dev/null`. A socket or named pipe
-//! seen through overlayfs is not connected to the host's.
+//! seen through overlayfs is not connected to the host's socket or pipe of that name.
 //!
 //! The root is built in the three steps described in [`super::detached_tree`]: take, leave, put.
 
@@ -75,16 +75,17 @@ const STORED: &[(&str, &str, u64)] = &[
     ("keeper", "/run/terrarium/world", TAME),
     ("home", "/root", TAME),
     ("lxc", "/var/lib/lxc", libc::MOUNT_ATTR_NODEV),
-    // These two also cover the state and the logs of a GlusterFS that is installed on the host.
+    // These two mounts also hide the state and the logs of any GlusterFS that is installed on the
+    // host.
     ("glusterd", "/var/lib/glusterd", TAME),
     ("log", "/var/log/glusterfs", TAME),
     ("data", "/data", libc::MOUNT_ATTR_NODEV),
     ("mnt", "/mnt", libc::MOUNT_ATTR_NODEV),
     ("srv", "/srv", libc::MOUNT_ATTR_NODEV),
 ];
-/// Directories in the layers that are covered with an empty tmpfs. They hold mail and home
-/// directories in `/var`, or the settings of the real LXC and GlusterFS. Hiding those settings
-/// means that installing either program on the host does not affect a world.
+/// Directories in the layers that are covered with an empty tmpfs. Some hold the mail and home
+/// directories below `/var`, and the others hold the settings of the host's LXC and GlusterFS.
+/// Hiding those settings means that installing either program on the host does not affect a world.
 const HIDDEN: &[&str] =
     &["/etc/lxc", "/etc/glusterfs", "/var/home", "/var/roothome", "/var/mail", "/var/spool/mail"];
 /// Paths that all servers share, besides those that come from the host.
@@ -129,16 +130,17 @@ impl Root<'_> {
 
         self.take_root()?.make_root(Path::new("new"))?;
         assemble(&parts)?;
-        // Mount /proc last, so that a planted link cannot redirect the steps above through
-        // /proc/self/fd.
+        // Mount /proc last, so that a malicious symbolic link cannot redirect the steps above
+        // through /proc/self/fd.
         proc.put_over(Path::new("/proc"))?;
         Ok(socket)
     }
 
     /// Returns the file system that becomes `/`.
     ///
-    /// It is on disk even in a temporary world, like the other servers' roots. A volume weights its
-    /// bricks by size, so a brick on a smaller tmpfs would get almost no files.
+    /// Like the other servers' roots, it is on disk even in a temporary world. A tmpfs would be
+    /// smaller than the disk, and because a volume weights its bricks by size, a brick on the tmpfs
+    /// would get almost no files.
     fn take_root(&self) -> Result<Tree> {
         make_dirs(&self.place.disk().join(ROOT_FOLDER))?;
         self.take_stored(ROOT_FOLDER, TAME)
@@ -193,16 +195,17 @@ impl Root<'_> {
         Ok(())
     }
 
-    /// Takes the working folder. Each directory between the working folder and a `read_only` folder
-    /// inside it is taken as a separate mount. A plain directory could be renamed and replaced,
-    /// along with the read-only folder below it, but a mount point cannot.
+    /// Takes the working folder. If a `read_only` folder is inside the working folder, each
+    /// directory on the path between the two becomes a separate mount, because a mount point cannot
+    /// be renamed. Otherwise the world could rename such a directory and put a writable folder at
+    /// the read-only folder's path.
     fn take_work(&self, work: &Path, read_only: &[PathBuf]) -> Result<Vec<(Tree, PathBuf)>> {
         let ancestors = read_only.iter().flat_map(|folder| folder.ancestors().skip(1));
         let folders: BTreeSet<&Path> =
             ancestors.filter(|folder| folder.starts_with(work)).chain([work]).collect();
         let take = |folder: &Path| {
-            // Start at the current directory, because the working folder's path may lead elsewhere
-            // by now.
+            // Use a path relative to the current directory, because the working folder's absolute
+            // path may by now refer to a different directory.
             let relative = Path::new(".").join(folder.strip_prefix(work).unwrap_or(folder));
             let tree = Tree::take(&relative, TAME)?;
             self.owner.map_or(Ok(()), |owner| tree.map_ids(owner)).map_err(|reason| {
@@ -238,14 +241,16 @@ fn extra_path_folders() -> BTreeSet<PathBuf> {
         tops.any(|top| folder.starts_with(Path::new("/").join(top)))
     };
     let home = std::env::var_os("HOME").map(PathBuf::from).unwrap_or_default();
-    // An empty entry in PATH means the current directory, which must not become visible that way.
+    // An empty entry in PATH means the current directory. Such an entry must not make the current
+    // directory visible in the world.
     let here = std::env::current_dir().unwrap_or_default();
     let skip = |folder: &PathBuf| is_visible(folder) || home.starts_with(folder) || *folder == here;
     let folders = allowed_folders::on_path().into_iter().filter(|folder| !skip(folder));
     folders.filter_map(|folder| allowed_folders::to_read(&folder).ok()).collect()
 }
 
-/// Returns the bound sockets in `folders`. A relative socket name is tried in each folder.
+/// Returns the bound sockets in `folders`. If a socket was bound by a relative name, that name is
+/// looked up in each of the folders.
 fn sockets(folders: &[PathBuf]) -> BTreeSet<PathBuf> {
     let table = fs::read("/proc/self/net/unix").unwrap_or_default();
     let table = String::from_utf8_lossy(&table);
@@ -285,7 +290,7 @@ fn assemble(parts: &Parts) -> Result<()> {
         if is_nested { tree.put(at) } else { tree.put_over(at) }?;
     }
     reset_keeper_folder()?;
-    // The user may have put something else there.
+    // Ignore errors, because the user may have put something else at this path.
     let _ = fs::create_dir_all("/data/brick1");
     populate_dev()?;
     let is_new_etc = |layer: &Layer| {
@@ -308,7 +313,8 @@ fn mount_layers(all: &[Layer]) -> Result<()> {
         if dir.parent() == Some(Path::new("/")) {
             tree.put_over(&at)?;
         } else {
-            // In a saved world, the user may have replaced this subdirectory of a layer.
+            // Ignore errors: in a saved world, the user may have replaced this subdirectory of a
+            // layer.
             let _ = tree.put(&at);
         }
     }
@@ -323,7 +329,8 @@ fn mount_layers(all: &[Layer]) -> Result<()> {
     Ok(())
 }
 
-/// Returns the outermost paths that the other servers take from server1.
+/// Returns the paths that the other servers share with server1, omitting any that are inside
+/// another.
 fn shared_paths(parts: &Parts) -> Vec<PathBuf> {
     let programs = parts.programs.iter().map(|(_, at)| at);
     let from_host = programs.chain(parts.links.iter().map(|(_, at)| at)).chain(&parts.folders);

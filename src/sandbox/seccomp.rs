@@ -1,15 +1,17 @@
-//! The seccomp filter, which blocks the few system calls that namespaces do not contain:
+//! The seccomp filter, which blocks the few system calls whose effects reach outside the world's
+//! namespaces:
 //!
 //! * ioctls that type into the user's terminal (`TIOCSTI`, `TIOCLINUX`), lock it (`TIOCEXCL`) or
-//!   change its line discipline (`TIOCSETD`), and those of a text console (ioctl_console(2));
+//!   change its line discipline (`TIOCSETD`), and the ioctls of a text console (ioctl_console(2));
 //! * the key management calls, because keyrings belong to a user and not to a namespace;
 //! * `AF_VSOCK` and `AF_QIPCRTR` sockets, which reach the hypervisor or a modem from any network
 //!   namespace;
-//! * setting the setuid or setgid bit, because such a program in the working folder would run as
-//!   its owner for every other user of the host.
+//! * setting the setuid or setgid bit, because such a program in the working folder would give its
+//!   owner's privileges to any user of the host who runs it.
 //!
-//! A filter cannot follow pointers. Calls that pass these requests in memory (openat2(2),
-//! io_uring(7)) therefore fail with `ENOSYS`, and so do all calls from another instruction set.
+//! A filter cannot follow pointers. Calls that could pass these requests through a pointer
+//! (openat2(2), io_uring(7)) therefore fail with `ENOSYS`, and so do all calls from another
+//! instruction set.
 //!
 //! Both entry points, [`super::init`] and [`super::enter`], install the filter. It cannot be
 //! removed.

@@ -1,10 +1,10 @@
 //! The storage servers: each has its own root file system, host name and network interface.
 //!
-//! `server1` uses the world's own namespaces. Each of the others has a *holder* process
-//! (`terrarium server NAME`), which the keeper starts on first use and which keeps the server's
-//! namespaces alive. To run something on a server, a process joins the holder's namespaces.
+//! `server1` uses the world's own namespaces. Each of the others has a *holder* process (`terrarium
+//! server NAME`), which the keeper starts on first use and which keeps the server's namespaces
+//! alive. To run something on a server, a process joins the holder's namespaces.
 //!
-//! All servers share one PID namespace, so a PID means the same everywhere. The
+//! All servers share one PID namespace, so a PID refers to the same process on every server. The
 //! `server_processes` module works out which server a process belongs to.
 
 use std::fs::{self, File};
@@ -74,8 +74,8 @@ pub fn become_server(name: &str) -> Result<()> {
         }
         system_files::write(CONFIGURED, "")?;
     }
-    // The GlusterFS quick start guide expects this folder. The user may have put something else
-    // there.
+    // The GlusterFS quick start guide expects this folder. Ignore errors, because the user may have
+    // put something else at this path.
     let _ = fs::create_dir_all("/data/brick1");
     system_files::link_mount_helpers()?;
     system_files::set_host_name(name)?;
@@ -119,7 +119,8 @@ fn switch_root(name: &str, stored: &Path) -> Result<()> {
     for brick in old_layout::shared_bricks(stored) {
         trees.extend(Tree::take(&brick, 0).ok().map(|tree| (tree, brick)));
     }
-    // Parents first. The sort is stable, so a layer covers a shared directory of the same path.
+    // Mount parents first. The sort is stable, so if a layer and a shared directory have the same
+    // path, the layer is mounted on top.
     trees.sort_by(|(_, one), (_, other)| one.cmp(other));
 
     take_stored(ROOT_FOLDER)?.make_root(&stored.join(ROOT_FOLDER))?;
@@ -139,7 +140,8 @@ fn switch_root(name: &str, stored: &Path) -> Result<()> {
 /// that namespace back into the original user namespace.
 fn lock_mounts() -> Result<()> {
     let spaces = CloneFlags::CLONE_NEWUSER | CloneFlags::CLONE_NEWNS;
-    // The child is killed long before the sleep ends.
+    // The child only has to keep its namespace alive for a moment. It is killed long before the
+    // sleep ends.
     let child = id_map::in_namespaces(spaces, None, || u8::from(sleep(60) == 0))?;
     let copy = File::open(format!("/proc/{child}/ns/mnt"));
     let _ = kill(child, Signal::SIGKILL);
@@ -164,7 +166,8 @@ pub(crate) fn holder(name: &str) -> Option<i32> {
         return machines::current_server().map(|_| 1);
     }
     let pid = fs::read_to_string(format!("{HOLDERS}/{name}")).ok()?.parse().ok()?;
-    // The file outlives the holder, whose PID may have been reused.
+    // Check the command line, because the PID file outlives the holder and the PID may have been
+    // reused.
     let command_line = fs::read(format!("/proc/{pid}/cmdline")).ok()?;
     command_line.ends_with(format!("\0server\0{name}\0").as_bytes()).then_some(pid)
 }

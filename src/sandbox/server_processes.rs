@@ -50,7 +50,8 @@ pub(crate) fn members(namespace: &Namespace) -> Vec<i32> {
 
 fn parent_of(pid: i32) -> Option<i32> {
     let stat = fs::read(format!("/proc/{pid}/stat")).ok()?;
-    // The command name may contain anything; the state and the parent follow its last parenthesis.
+    // The command name may contain anything; the state and the parent's PID follow the last closing
+    // parenthesis.
     String::from_utf8_lossy(&stat).rsplit(')').next()?.split_whitespace().nth(1)?.parse().ok()
 }
 
@@ -72,7 +73,8 @@ pub(crate) fn hide_other_servers() -> Result<()> {
     let entries = fs::read_dir("/proc").when(|| "reading /proc")?.flatten();
     let names = entries.map(|entry| entry.file_name().to_string_lossy().into_owned());
     let mut names: Vec<String> = names.filter(|name| name.parse::<i32>().is_err()).collect();
-    // A tmpfs lists its newest entry first, and `ps` prints processes in the order of the listing.
+    // Create the entries in reverse order, because a tmpfs lists its newest entry first and `ps`
+    // prints processes in the order of the listing.
     names.extend(pids.iter().rev().map(i32::to_string));
 
     let proc = Path::new("/proc");

@@ -42,7 +42,7 @@ pub(super) fn create_directories(server: &str) -> Result<()> {
     ["/run/lock", "/run/gluster"].iter().try_for_each(|dir| make_dirs(Path::new(dir)))?;
     write(SERVER_NAME_FILE, server)?;
     for dir in ["/home", "/opt"] {
-        // The user may have replaced the directory with a file or a link.
+        // Ignore errors, because the user may have replaced the directory with a file or a link.
         let _ = fs::create_dir(dir);
     }
     Ok(())
@@ -53,9 +53,10 @@ pub(super) fn write_configuration(server: &str) -> Result<()> {
     write("/etc/hosts", &machines::hosts_file())?;
     write("/etc/hostname", &format!("{server}\n"))?;
     write("/etc/fstab", "# <file system> <mount point> <type> <options> <dump> <pass>\n")?;
-    // The GlusterFS quick start copies this file. The user may have removed its directory.
+    // The GlusterFS quick start guide copies this file. Ignore errors, because the user may have
+    // removed the file's directory.
     let _ = write("/var/log/messages", &format!("{server} terrarium: server created\n"));
-    // The host's /etc/profile resets PATH.
+    // Put the shims back on PATH, because the host's /etc/profile resets PATH.
     let profile = format!("PATH={}:$PATH\n", shims::BIN);
     let bashrc = include_str!("../../assets/world.bashrc");
     for (path, text) in [("/root/.bashrc", bashrc), ("/root/.profile", &profile)] {
@@ -107,8 +108,9 @@ pub(super) fn read_small_file(path: impl AsRef<Path>) -> Option<String> {
 
 /// Adds `/sys/fs/aufs` by covering `/sys/fs` with a tmpfs.
 ///
-/// This must run in the inner user namespace. The kernel lets a container mount its own sysfs only
-/// if no locked mount covers a part of the existing sysfs.
+/// This must run in the inner user namespace, so that the tmpfs is not a locked mount. The kernel
+/// lets a container mount its own sysfs only if no locked mount covers a part of the existing
+/// sysfs.
 pub(super) fn add_aufs_to_sysfs() -> Result<()> {
     let visible = SYS_FS.iter().map(Path::new);
     let visible: Vec<_> = visible.filter_map(|at| Some((Tree::take(at, 0).ok()?, at))).collect();

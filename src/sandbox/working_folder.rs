@@ -30,9 +30,9 @@ pub(crate) struct WorkingFolder {
 }
 
 impl WorkingFolder {
-    /// Checks `folder` and makes it the current directory, because the sandbox mounts the working
-    /// folder from there. `explicit` is true if the user named the folder and so accepts that other
-    /// users can enter it.
+    /// Checks `folder` and makes it the current directory, because the sandbox mounts the current
+    /// directory as the working folder. `explicit` is true if the user named the folder and so
+    /// accepts that other users can enter it.
     pub fn enter(folder: &Path, explicit: bool) -> Result<Self, Unsafe> {
         let path = allowed_folders::writable(folder)?;
         std::env::set_current_dir(&path).map_err(Unsafe::Unreadable)?;
@@ -61,9 +61,9 @@ fn can_map_ids(folder: &Path) -> bool {
     }
 }
 
-/// A pinned folder. Each process that uses the pin holds a shared lock, and the last one to finish
-/// restores the folder. If the program is killed, the folder stays closed to other users and the
-/// next run restores it.
+/// A pinned folder. Each process that uses the pin holds a shared lock, and the last process to
+/// finish restores the folder's owner and permissions. If the program is killed, the folder stays
+/// closed to other users and the next run restores it.
 struct Pin(File);
 
 impl Pin {

@@ -12,9 +12,10 @@
 //!                 and layers/ with each server's changes to /etc and /var
 //! ```
 //!
-//! **The world sees only the folders in `disk`, each at its own mount point.** It therefore cannot
-//! replace any name that a later start relies on: the lock, the socket or those folders. Their
-//! contents belong to the world, and the program accesses them only from inside.
+//! **The world sees only the folders in `disk`, each at its own mount point.** The world therefore
+//! cannot replace anything that a later start relies on: the lock, the socket or those folders
+//! themselves. The contents of the folders belong to the world, and the program accesses these
+//! contents only from inside the world.
 //!
 //! If a temporary world leaves its folder behind (`kill -9`, power failure), its lock is free, and
 //! the next start removes the folder.
@@ -103,8 +104,8 @@ impl Place {
     }
 
     /// Creates the keeper's folder for a world that runs directly on the host. The folder must
-    /// never have been visible to a sandboxed world, because a keeper restarts the processes that
-    /// are recorded there.
+    /// never have been visible to a sandboxed world, because the keeper would start, on the host,
+    /// any processes that such a world had recorded there.
     pub fn on_host(&self) -> Result<PathBuf> {
         let own = self.dir.join("host");
         fs::create_dir_all(own.join("log")).when(|| format!("creating {}", own.display()))?;
@@ -222,9 +223,9 @@ impl Place {
         self.remove()
     }
 
-    /// Removes the world's folder. The lock file is removed last, because no process owns a folder
-    /// without a lock file. Files that belong to mapped IDs are removed by a process that runs as
-    /// their owner.
+    /// Removes the world's folder. The lock file is removed last, because a folder without a lock
+    /// file counts as abandoned. Files that belong to subordinate IDs are removed by a process that
+    /// runs as their owner.
     pub fn remove(&self) -> Result<()> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().filter_map(io::Result::ok);
         for entry in entries.filter(|entry| entry.file_name() != "lock") {

@@ -1,7 +1,7 @@
 //! # Tools: the commands that Terrarium provides inside a world
 //!
-//! In a world, the one binary is on `PATH` under many names, and acts as the tool that it was
-//! called as.
+//! In a world, the Terrarium binary is on `PATH` under many names. Like BusyBox, it chooses which
+//! tool to run from the name by which it was called.
 //!
 //! * [`lxc`] has the `lxc-*` commands, and [`gluster`] has `gluster` and its daemons.
 //! * [`mount`] has the helpers that mount(8) and umount(8) call.

@@ -5,8 +5,8 @@ use std::ffi::OsStr;
 use super::branch::{At, Branch, Change, Errno, Kind, Result, SetTime, Stat};
 use super::inode::{BranchDir, Member, Node};
 
-/// Updates the mtime of a directory's top copy, if it is writable, after a change in a lower copy.
-/// A merged directory shows the times of its top copy.
+/// After a change in a lower copy of a directory, updates the mtime of the top copy if that copy is
+/// writable. This is needed because a merged directory shows the times of its top copy.
 pub(super) fn show_change<B: Branch>(dir: &Node<B>, at: &BranchDir<B>) {
     let places = dir.places();
     if let Some(top) = places.first().filter(|top| top.key != at.key && top.member.writable()) {
@@ -26,7 +26,8 @@ pub(super) fn keep_times<B: Branch>(at: &BranchDir<B>, kept: &Stat) {
 }
 
 /// Gives a new copy the owner and mode of its source. If `full` is true, also copies extended
-/// attributes, ACLs and times. A directory that is created on a lower branch does not need those.
+/// attributes, ACLs and times. A directory that is created on a lower branch does not need these
+/// additional attributes.
 pub(super) fn copy_attributes<B: Branch>(
     from: &Member<B>,
     source: At<'_, B>,

@@ -179,12 +179,13 @@ pub trait Branch: Send + Sync + 'static {
     fn root(&self) -> Self::Dir;
     /// Opens the directory `name` in `at`. A symbolic link gives `ENOTDIR`.
     fn dir(&self, at: &Self::Dir, name: &OsStr) -> Result<Self::Dir>;
-    /// Returns a handle for a directory that was just seen with this key. Errors may be deferred
-    /// until the handle is used.
+    /// Returns a handle for the directory `name`, whose key (device and inode number) the caller
+    /// has just read. Errors may be deferred until the handle is used.
     fn known_dir(&self, at: &Self::Dir, name: &OsStr, _key: Key) -> Result<Self::Dir> {
         self.dir(at, name)
     }
-    /// Keeps a handle usable although the directory is about to be removed or renamed.
+    /// Ensures that a directory's handle stays usable after the directory is removed or renamed.
+    /// Call it before the removal or rename.
     fn keep(&self, _dir: &Self::Dir) {}
     /// Records that the directory is now `name` in `parent`.
     fn moved(&self, _dir: &Self::Dir, _parent: &Self::Dir, _name: &OsStr) {}

@@ -1,8 +1,8 @@
 //! Adding and removing branches and changing their permissions, at mount and at remount.
 //!
 //! A mount applies the settings first and the branches second. A remount applies options from left
-//! to right, and those before an error stay in effect, as in AUFS. After each change, all
-//! referenced directories are merged again from the top down.
+//! to right, and if one fails, the earlier ones stay in effect, as in AUFS. After each change, all
+//! directories that the kernel references are merged again from the top down.
 //!
 //! The errno values are those of AUFS: `EINVAL` for an unsuitable directory, `EDOM` for an index
 //! out of range, `ENOSPC` for too many branches, and `EBUSY` for a branch in use.
@@ -81,7 +81,7 @@ impl<B: Branch> Union<B> {
     }
 
     /// Applies one option. At mount time (`fresh` is true), it is an error to add a directory that
-    /// is already a branch, or to remove one that is not. At remount, both are ignored.
+    /// is already a branch, or to remove one that is not. At remount, both requests are ignored.
     pub fn apply(&self, opt: &Opt, open: &Opener<'_, B>, fresh: bool) -> Outcome {
         // Cached data may be invalid for the new branches.
         self.changed_directly();
@@ -187,8 +187,9 @@ impl<B: Branch> Union<B> {
         Ok(true)
     }
 
-    /// Returns a branch that overlaps the candidate: it is the same directory, an ancestor or a
-    /// descendant. The branch `/` contains every other branch, and is handled by [`mask_nested`].
+    /// Returns an existing branch that is the candidate's directory, or an ancestor or descendant
+    /// of that directory. The branch `/` contains every other branch, but that overlap is allowed
+    /// and is handled by [`mask_nested`].
     fn clash<'m>(
         &self,
         candidate: &Candidate<B>,
@@ -363,8 +364,9 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Allows `/` to be a read-only branch although it contains the other branches, by making their
-/// directories appear empty in `/`. Otherwise their files would be in the union under two paths.
+/// Allows `/` to be a read-only branch even though it contains the other branches. To do so, it
+/// makes the other branches' directories appear empty in `/`. Otherwise their files would appear in
+/// the union under two paths.
 fn mask_nested<B: Branch>(
     new: &Candidate<B>,
     permission: Permission,

@@ -1,7 +1,7 @@
 //! Copy-up: an object on a read-only branch is copied to a writable branch before it is changed.
 //!
 //! The copy is made under a temporary name: first the content, then the owner, extended attributes,
-//! mode and times. It is renamed into place when it is complete, so a partial copy is never
+//! mode and times. The finished copy is then renamed into place, so a partial copy is never
 //! visible. The object keeps its inode number, open files switch to the copy at their next read or
 //! write, and the parent directory's times do not change.
 //!
@@ -9,8 +9,8 @@
 //! copy (parent directories, a temporary name) and to finish it. If the object changed in between,
 //! the copy is discarded and started again. Only one thread copies an object at a time.
 //!
-//! An open file that has lost its last name is copied to a temporary name in `.wh..wh.orph`, which
-//! is removed immediately. A file with several names becomes a pseudo-link (see `plink`).
+//! An open file that has lost its last name is copied to a temporary name in `.wh..wh.orph`, and
+//! that name is removed immediately. A file with several names becomes a pseudo-link (see `plink`).
 
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
@@ -45,8 +45,8 @@ struct Copying<B: Branch> {
 pub(super) const AHEAD: u64 = 1 << 20;
 
 impl<B: Branch> Union<B> {
-    /// Copies an object up unless its branch is writable. If the file is about to be truncated to
-    /// `size`, only that much is copied.
+    /// Copies an object up unless its branch is writable. If the file is about to be truncated,
+    /// `size` is its new length, and only that many bytes are copied.
     ///
     /// # Errors
     /// `EROFS` if there is no writable branch at or above the object, or any error from copying.
@@ -83,16 +83,17 @@ impl<B: Branch> Union<B> {
         if top.branch.stat(At::Name(&dir, &name)).is_ok_and(|now| now.key == stat.key) {
             top.branch.unlink(&dir, &name)?;
             if stat.nlink == 1 {
-                // The branch can reuse the source's key for a new file, but the union inode number
-                // computed from that key now belongs to the copy.
+                // The branch may reuse the source's key (device and inode number) for a new file.
+                // That file will need a different union inode number, because the copy keeps the
+                // number that is computed from this key.
                 self.table.lock().exception(stat.key);
             }
         }
         Ok(())
     }
 
-    /// Copies an object up until `done` returns true for the branch that serves the object. Only
-    /// one thread copies an object at a time.
+    /// Copies an object up repeatedly, until the `done` closure returns true for the branch that
+    /// serves the object. Only one thread copies an object at a time.
     fn copy_until(
         &self,
         node: &Arc<Node<B>>,
@@ -227,8 +228,9 @@ impl<B: Branch> Union<B> {
         Ok(())
     }
 
-    /// Removes all names except the copied one from the node of a hard-linked file that did not get
-    /// a pseudo-link. The other names still refer to the old file, and must be looked up again.
+    /// Handles a hard-linked file that was copied up without a pseudo-link: its node keeps only the
+    /// name that was copied. The other names still refer to the old file, and must be looked up
+    /// again.
     fn split_names(&self, node: &Node<B>, (parent, name): &(Arc<Node<B>>, OsString)) {
         let is_other = |(p, n): &mut (Arc<Node<B>>, OsString)| p.ino != parent.ino || n != name;
         let others: Vec<_> = node.state.write().names.extract_if(.., is_other).collect();

@@ -1,9 +1,9 @@
 //! Creating files, directories, special files and links.
 //!
 //! The policy chooses a branch, missing parent directories are created there, and the new name is
-//! created. Only then is a whiteout for the name removed from that branch. A directory that
-//! replaces a whited-out one is made opaque before it gets its name, so the old contents are never
-//! visible.
+//! created. If that branch has a whiteout for the name, the whiteout is removed last. A directory
+//! that replaces a whited-out one is made opaque before it gets its name, so the old contents are
+//! never visible.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -44,7 +44,8 @@ impl<B: Branch> Union<B> {
         let policy = self.settings().create;
         let mut chosen = self.place_new(&mut changes, parent, name, dir, policy)?;
         let at = match self.ensure_dir(&mut changes, parent, &chosen.member) {
-            // A hidden non-directory on that branch is in the way, so use the parent's branch.
+            // On the chosen branch, a hidden non-directory has the name of one of the parent
+            // directories. Fall back to the `tdp` policy, which uses the parent's branch.
             Err(Errno::EEXIST | Errno::ENOTDIR) => {
                 chosen = self.place_new(&mut changes, parent, name, dir, Create::TopDownParent)?;
                 self.ensure_dir(&mut changes, parent, &chosen.member)?
@@ -176,7 +177,8 @@ impl<B: Branch> Union<B> {
         let source = self.locate(node).map_err(|_| Errno::ENOENT)?;
         let top = node.state.read().top.clone();
         let chosen = self.place_new(&mut changes, parent, name, true, self.settings().create);
-        // A link created below the branch that hides the new name would be invisible.
+        // If a branch hides the new name (with a whiteout or an opaque marker), a link created
+        // below that branch would be invisible.
         let floor = chosen.as_ref().ok().and_then(|c| c.floor.clone());
         let hidden =
             |member: &Member<B>| floor.as_ref().is_some_and(|floor| member.index() > floor.index());

@@ -32,9 +32,9 @@ pub enum UnionEvent {
     Placed { at: String, path: String, branch: usize, policy: String },
     /// An object was copied to a writable branch because it was about to change.
     CopiedUp { at: String, path: String, from: usize, to: usize, bytes: u64 },
-    /// A whiteout was created, which hides the name on lower branches.
+    /// A whiteout was created to hide the name on lower branches.
     WhiteoutMade { at: String, path: String, branch: usize },
-    /// A whiteout was removed, because its name exists again.
+    /// A whiteout was removed, because the name that it hid was created again.
     WhiteoutRemoved { at: String, path: String, branch: usize },
     /// A directory was made opaque, so lower directories with the same name are not merged into it.
     MadeOpaque { at: String, path: String, branch: usize },

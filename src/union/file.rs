@@ -28,7 +28,8 @@ impl<B: Branch> Union<B> {
     /// Finds the top copy under any of its names.
     ///
     /// # Errors
-    /// `ESTALE` if none of the names refers to it, because the branch was changed directly.
+    /// `ESTALE` if none of the names refers to the top copy, which happens when the branch was
+    /// changed directly.
     pub(super) fn locate(&self, node: &Node<B>) -> Result<Located<B>> {
         let (top, key, anchor, names) = {
             let state = node.state.read();
@@ -52,7 +53,7 @@ impl<B: Branch> Union<B> {
     /// Returns the attributes of an object.
     ///
     /// # Errors
-    /// `ESTALE` if it has disappeared from its branch, or an error from a branch.
+    /// `ESTALE` if the object has disappeared from its branch, or an error from a branch.
     pub fn attributes(&self, node: &Node<B>) -> Result<Stat> {
         if node.kind == Kind::Dir {
             return dir_attributes(node);
@@ -87,7 +88,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Runs `f` on the top copy, by its name if it has one and otherwise by its open file.
+    /// Runs `f` on an object's top copy. The copy is addressed by name if it still has one, and
+    /// otherwise through its open file.
     fn with_top<T>(&self, node: &Node<B>, f: impl Fn(&B, At<'_, B>) -> Result<T>) -> Result<T> {
         if node.kind == Kind::Dir {
             let place = node.places().first().cloned().ok_or(Errno::ESTALE)?;
@@ -293,8 +295,8 @@ fn dir_attributes<B: Branch>(node: &Node<B>) -> Result<Stat> {
     Ok(stat)
 }
 
-/// Adds a lower copy's link count to a directory's link count. The links from `.` and from the
-/// directory's own name are counted only once.
+/// Returns the sum of a merged directory's link count and the link count of one more lower copy.
+/// The links from `.` and from the directory's own name are counted only once.
 pub(super) fn more_links(links: u32, more: u32) -> u32 {
     links.saturating_add(more.saturating_sub(2))
 }

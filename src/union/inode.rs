@@ -7,9 +7,9 @@
 //! file keeps its node across a copy-up.
 //!
 //! **Inode numbers.** The union computes an inode number from the inode number on the branch, and
-//! puts a small id for the device (its *slot*) in the upper 16 bits. It therefore needs no large
-//! table like AUFS's xino. Only exceptions (copied-up files and collisions) are stored. Numbers are
-//! stable while the union is mounted.
+//! puts a small id for the device (its *slot*) in the upper 16 bits. The union therefore needs no
+//! large table like AUFS's xino. Only exceptions (copied-up files and collisions) are stored.
+//! Numbers are stable while the union is mounted.
 
 use parking_lot::{Mutex, RwLock};
 use std::collections::HashMap;
@@ -35,7 +35,8 @@ pub struct Node<B: Branch> {
     pub state: RwLock<State<B>>,
     /// The directory's most recent merged listing.
     pub listing: Mutex<Option<Arc<Listing<B>>>>,
-    /// The watcher's record of which places are watched. It starts at 0.
+    /// The watcher's record of which of this directory's places (branch directories) are watched.
+    /// The initial value is 0.
     pub watched: AtomicUsize,
     /// Whether a directory has a default ACL: 0 unknown, 1 no, 2 yes.
     pub default_acl: AtomicU8,
@@ -43,8 +44,8 @@ pub struct Node<B: Branch> {
     pub wrote: AtomicBool,
     /// Whether the kernel may have cached pages of the file's content.
     pub paged: AtomicBool,
-    /// The number of this directory's entries that the kernel has requested individually since it
-    /// last read the listing.
+    /// The number of this directory's entries that the kernel has requested individually since the
+    /// kernel last read the directory's listing.
     pub singly: AtomicU32,
     /// Held during a copy-up, so that the object is copied only once.
     pub copying: Mutex<()>,
@@ -74,8 +75,8 @@ pub struct State<B: Branch> {
     pub key: Key,
     /// A directory's copies; empty for anything else.
     pub places: BranchDirs<B>,
-    /// The branch where a whiteout or opaque marker, here or in an ancestor, stopped the merge.
-    /// Lower branches are not visible.
+    /// The branch on which a whiteout or opaque marker stopped the merge of this directory or of
+    /// one of its ancestors. Branches below that one are not visible.
     pub floor: Option<Arc<Member<B>>>,
     /// The open branch file, kept for the next read or write.
     pub file: Option<Opened<B>>,
@@ -87,10 +88,11 @@ pub struct State<B: Branch> {
 /// Cached attributes of an object.
 #[derive(Debug, Clone, Copy)]
 pub enum Last {
-    /// The attributes of a file on a read-only branch, valid for the given generation of the union.
-    /// On an `rr` branch they are valid for all generations.
+    /// The attributes of a file on a read-only branch, with the union's generation (its change
+    /// counter) at which they were read. They are valid only for that generation, except on an `rr`
+    /// branch, where they are always valid.
     Seen(u64, Stat),
-    /// The last attributes of a removed object that cannot be kept open.
+    /// The last known attributes of an object that was removed and cannot be kept open.
     Ghost(Stat),
 }
 

@@ -6,8 +6,8 @@
 //! * A non-directory ends the search.
 //! * A directory is merged with lower directories of the same name. A lower entry of another type
 //!   is skipped and the search continues, whereas overlayfs would stop there.
-//! * A whiteout or an opaque marker ends the search after its branch, if that branch honours
-//!   whiteouts.
+//! * A whiteout or an opaque marker excludes all lower branches from the search, if its own branch
+//!   honours whiteouts.
 //!
 //! If a branch has both a name and its whiteout, the name is visible and hides lower branches, as
 //! in an OCI layer. AUFS reports an I/O error instead.
@@ -25,7 +25,7 @@ use super::{Union, reserved_names};
 /// The result of a lookup.
 pub struct Found<B: Branch> {
     pub top: Arc<Member<B>>,
-    /// The index of the top copy among the parent's places.
+    /// The index of the top copy in the parent's list of places (branch directories).
     pub depth: usize,
     /// Attributes of the top copy; for a directory the link counts of all copies are added up.
     pub stat: Stat,
@@ -38,7 +38,7 @@ pub struct Found<B: Branch> {
 /// The location of a pseudo-link's top copy.
 pub(super) type Anchor<B> = Option<(<B as Branch>::Dir, OsString)>;
 
-/// Returns true if a branch directory has a whiteout for `name` that is honoured.
+/// Returns true if a branch directory has a whiteout for `name` and its branch honours whiteouts.
 pub(super) fn whited_out<B: Branch>(place: &BranchDir<B>, name: &OsStr) -> Result<bool> {
     if !place.member.honours_whiteouts() {
         return Ok(false);
@@ -136,9 +136,9 @@ impl<B: Branch> Union<B> {
     }
 
     /// Looks up an entry of a listing. If nothing has changed since the listing was built, a
-    /// non-directory needs only one `stat` on its known branch. Otherwise this is a normal lookup.
-    /// If `watched` is true (direct changes are reported to [`Union::changed_directly`]), cached
-    /// attributes can save even that `stat`.
+    /// non-directory needs only one `stat`, on the branch that the listing names. Otherwise this is
+    /// a normal lookup. The `watched` argument is true if direct changes are reported to
+    /// [`Union::changed_directly`]. In that case, cached attributes can replace even that `stat`.
     pub fn lookup_listed(
         &self,
         parent: &Arc<Node<B>>,
@@ -173,7 +173,8 @@ impl<B: Branch> Union<B> {
         Ok((node, shown))
     }
 
-    /// Returns a listed file, with one more reference, if its cached attributes are valid.
+    /// Returns the node of a listed file, with one more reference, if its cached attributes are
+    /// valid.
     fn seen(
         &self,
         parent: &Node<B>,
@@ -201,8 +202,8 @@ impl<B: Branch> Union<B> {
         self.generation.fetch_add(1, Relaxed);
     }
 
-    /// Returns the node for a lookup result, with one more reference. The node is created unless
-    /// one of the result's keys already has a node.
+    /// Returns the node for a lookup result, with one more reference. If one of the result's copies
+    /// already has a node, that node is reused. Otherwise a new node is created.
     pub(super) fn adopt(
         &self,
         parent: &Arc<Node<B>>,
@@ -244,7 +245,8 @@ impl<B: Branch> Union<B> {
         Ok((node, found.stat))
     }
 
-    /// Returns true for a hard-linked file whose copy-up would separate one name from the others.
+    /// Returns true if a file is hard-linked and a copy-up would break its links, leaving the other
+    /// names with the old file.
     pub(crate) fn splits_on_copy_up(&self, top: &Member<B>, stat: &Stat) -> bool {
         stat.nlink > 1 && stat.kind != Kind::Dir && !top.writable() && self.settings().no_plink
     }
@@ -315,7 +317,7 @@ fn refresh<B: Branch>(
     before
 }
 
-/// Records in a directory handle where the directory was just seen.
+/// Updates a directory's handle with the parent and name under which the directory was just found.
 pub(super) fn record_location<B: Branch>(place: &BranchDir<B>, parent: &Node<B>, name: &OsStr) {
     if let Some(at) = parent.place_on(&place.member) {
         place.member.branch.moved(&place.dir, &at.dir, name);

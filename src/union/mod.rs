@@ -25,7 +25,7 @@
 //!
 //! **Locking.** Lookups and reads only lock a node briefly. All operations that change names share
 //! one lock, the *change lock*; the kernel already serializes changes within a directory. A remount
-//! also write-locks the [`Shape`], so it never sees an operation half done.
+//! also write-locks the [`Shape`], so the remount never sees an operation half done.
 //!
 //! These AUFS features are not implemented: renaming directories that span several branches
 //! (`dirren`), moving files down (`fhsm`), the xino file (inode numbers are computed, see
@@ -85,12 +85,14 @@ pub trait Host: Send + Sync + 'static {
     fn is_watched(&self) -> bool;
     /// Reports an event. It must not block.
     fn tell(&self, event: UnionEvent);
-    /// Signals that a different set of branch directories is now merged into this directory.
+    /// Signals that the set of branch directories that are merged into the directory `_ino` has
+    /// changed.
     fn regrouped(&self, _ino: u64) {}
     /// Signals that a branch file was opened for writing. The driver should then call
-    /// [`Union::rest`] periodically until it returns false.
+    /// [`Union::rest`] periodically until that method returns false.
     fn writing(&self) {}
-    /// Signals that a name now refers to a different node as a side effect. It must not block.
+    /// Signals that, as a side effect of another operation, a name now refers to a different node.
+    /// This method must not block.
     fn name_changed(&self, _parent: u64, _name: &std::ffi::OsStr) {}
 }
 
@@ -128,12 +130,13 @@ pub struct Changes {
     temporary: u16,
     /// The number of files created so far, which drives round-robin placement.
     turn: usize,
-    /// The cached free bytes of each branch id, and when that value expires.
+    /// Maps each branch id to the branch's cached free bytes and the time at which that value
+    /// expires.
     free: HashMap<u32, (u64, u64)>,
 }
 
-/// A guard for the change lock. A new generation starts when the lock is taken and again when it is
-/// released. A new generation invalidates cached listings and attributes.
+/// A guard for the change lock. The union's generation counter is incremented when the lock is
+/// taken and again when it is released. Each increment invalidates cached listings and attributes.
 struct Changing<'a> {
     changes: MutexGuard<'a, Changes>,
     generation: &'a AtomicU64,

@@ -1,9 +1,9 @@
 //! The cache of open branch files.
 //!
 //! The kernel does not report opens and closes, so a file is opened at its first read or write and
-//! stays open for later ones. It is opened read-only until it is written, because a file that is
-//! open for writing cannot be executed from its branch. For the same reason, a written file is
-//! closed once it is idle ([`Union::rest`]).
+//! stays open for later ones. The file is opened read-only until the first write, because a file
+//! that is open for writing cannot be executed from its branch. For the same reason, a written file
+//! is closed once it is idle ([`Union::rest`]).
 //!
 //! At most [`OPEN_FILES`] files stay open, and the least recently opened is closed first. A file
 //! that has lost its last name stays open until the kernel forgets it, because it cannot be
@@ -46,8 +46,8 @@ impl<B: Branch> Union<B> {
         Ok(opened.file)
     }
 
-    /// Opens a file for reading unless it is open already. It uses the location that was just
-    /// found, unless the file is a pseudo-link whose copy is elsewhere.
+    /// Opens a file for reading unless it is open already. The file is opened at the location that
+    /// the caller has just looked up, unless it is a pseudo-link whose copy is elsewhere.
     pub(super) fn hold_open(
         &self,
         node: &Arc<Node<B>>,

@@ -12,7 +12,8 @@ use crate::i18n::Message;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BranchSpec {
     pub path: String,
-    /// The default is `rw` for the first branch, unless the mount is `ro`, and `ro` for the others.
+    /// The permission, if one was given. The first branch defaults to `rw` unless the mount is
+    /// `ro`. All other branches default to `ro`.
     pub permission: Option<Permission>,
 }
 
@@ -112,7 +113,8 @@ pub(crate) const PASSTHROUGH: &str = "passthrough";
 /// The flag that makes writes to a newly created file bypass the page cache.
 pub(crate) const DIRECT_CREATE: &str = "direct_create";
 
-/// Generic mount flags, including those of a FUSE mount, which `mount -o remount` passes back.
+/// Generic mount flags. They include the flags of a FUSE mount, because `mount -o remount` passes
+/// the mount's current flags to the helper.
 const FLAGS: &str = "\
     remount nosuid suid nodev dev noexec exec noatime atime nodiratime diratime relatime \
     norelatime strictatime nostrictatime lazytime nolazytime sync async dirsync silent loud auto \

@@ -12,11 +12,11 @@ use super::branch::{At, Branch, Key, Kind, Stat};
 use super::inode::{Member, Node};
 use super::lookup::{self, Anchor, Found};
 
-/// The copy of a hard-linked file. It has an extra name in `.wh..wh.plnk`, and lookups of the names
-/// that still refer to the old file are redirected to it.
+/// The copy of a hard-linked file. The copy has an extra name in `.wh..wh.plnk`. A lookup of a name
+/// that still refers to the old file is redirected to the copy.
 pub(super) struct Plink<B: Branch> {
     pub member: Arc<Member<B>>,
-    /// The `.wh..wh.plnk` directory of that branch.
+    /// The `.wh..wh.plnk` directory of the branch that holds the copy.
     pub dir: B::Dir,
     pub name: OsString,
     pub copy: Key,
@@ -45,7 +45,8 @@ impl<B: Branch> Union<B> {
         (found, anchor)
     }
 
-    /// The link count to show for a copy that has a pseudo-link.
+    /// If `stat` describes the copy of a pseudo-linked file, sets its link count to the value that
+    /// the union shows.
     pub(super) fn adjust_links(&self, stat: &mut Stat) {
         if stat.nlink < 2 || stat.kind == Kind::Dir {
             return;
@@ -95,7 +96,8 @@ impl<B: Branch> Union<B> {
         }
     }
 
-    /// Links a name to the copy if the name refers to a pseudo-linked file.
+    /// If a name refers to the old file of a pseudo-link, makes the name a real hard link to the
+    /// copy.
     fn flush_name(&self, dir: &Arc<Node<B>>, name: &OsStr) {
         let Ok(Some(found)) = lookup::find(&dir.places(), 0, name) else { return };
         let old = found.stat.key;

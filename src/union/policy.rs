@@ -30,7 +30,8 @@ pub struct Question<'a> {
 /// Policies for new names (`create=`). Free space is cached for `secs` seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Create {
-    /// `tdp`: the topmost branch that has the parent, or the nearest writable one above it.
+    /// `tdp`: the topmost branch that has the parent directory. If that branch is read-only, the
+    /// nearest writable branch above it.
     #[default]
     TopDownParent,
     /// `rr`: each new file goes to the next writable branch in turn.
@@ -52,13 +53,14 @@ pub enum Create {
 /// Policies for copy-up (`cpup=`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum CopyUp {
-    /// `tdp`: the highest writable branch that has the parent, otherwise the nearest writable one.
+    /// `tdp`: the highest writable branch above the source that has the parent directory. If there
+    /// is none, the nearest writable branch above the source.
     #[default]
     TopDownParent,
-    /// `bup`: the nearest writable branch that has the parent, otherwise the nearest writable one
-    /// above the parent's top copy.
+    /// `bup`: the nearest writable branch above the source that has the parent directory. If there
+    /// is none, the nearest writable branch above the parent's top copy.
     BottomUpParent,
-    /// `bu`: the nearest writable branch.
+    /// `bu`: the nearest writable branch above the source.
     BottomUp,
 }
 
@@ -98,7 +100,8 @@ impl Create {
 }
 
 impl CopyUp {
-    /// Returns the index of the branch above `source` to which an object is copied up.
+    /// Chooses the branch that receives a copy-up, and returns its index. The chosen branch is
+    /// always above `source`.
     pub fn choose(self, branches: &[Candidate], source: usize) -> Option<usize> {
         let above = || (0..source).filter(|&i| branches[i].writable);
         let nearest = || above().next_back();

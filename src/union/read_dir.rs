@@ -9,9 +9,10 @@ use super::inode::{BranchDirs, Node};
 use super::merged_listing::{Listing, merge, merge_with};
 
 impl<B: Branch> Union<B> {
-    /// Returns a directory's listing. For cookie 0 a new listing is built, and for any other cookie
-    /// the listing in progress is used. If `watched` is true (direct changes are reported to
-    /// [`Union::changed_directly`]), the previous listing is reused as long as nothing has changed.
+    /// Returns a directory's listing. Cookie 0 starts a new listing, and any other cookie continues
+    /// the listing in progress. The `watched` argument is true if direct changes are reported to
+    /// [`Union::changed_directly`]. In that case, the previous listing is reused as long as nothing
+    /// has changed.
     pub fn listing(
         &self,
         node: &Arc<Node<B>>,

@@ -1,8 +1,8 @@
 //! Removing names. A name is deleted from a writable branch, and hidden on a read-only one.
 //!
-//! A whiteout is created only if a lower entry would otherwise become visible, and it is created
-//! before the deletion. If the process is killed, the name is either intact or gone, and the lower
-//! entry never appears in its place.
+//! A whiteout is created only if a lower entry would otherwise become visible, and the whiteout is
+//! created before the name is deleted. If the process is killed, the name is either intact or gone,
+//! and the lower entry never appears in its place.
 
 use std::ffi::OsStr;
 use std::sync::Arc;
@@ -180,7 +180,7 @@ impl<B: Branch> Union<B> {
     }
 }
 
-/// Keeps the handles of a directory usable although it may be removed or renamed.
+/// Ensures that a directory's handles stay usable after the directory is removed or renamed.
 pub(super) fn keep_dir<B: Branch>(node: Option<&Node<B>>) {
     let places = node.map(Node::places);
     let writable =
@@ -200,8 +200,8 @@ pub(super) fn lower_entry_exists<B: Branch>(
     Ok(find(places, depth + 1, name)?.is_some())
 }
 
-/// Removes a directory that contains only whiteouts. It is renamed first so that it disappears
-/// atomically.
+/// Removes a directory that contains only whiteouts. The directory is first renamed to a temporary
+/// name, so that it disappears atomically.
 pub(super) fn remove_dir<B: Branch>(at: &BranchDir<B>, name: &OsStr, number: u16) -> Result<()> {
     let branch = &at.member.branch;
     match branch.rmdir(&at.dir, name) {

@@ -2,9 +2,9 @@
 //!
 //! The preparatory steps are not visible through the union. The source is copied up if its branch
 //! is read-only. A whiteout is created for the old name if a lower entry would otherwise appear. A
-//! directory that would merge with a lower one under its new name is made opaque. One rename on the
-//! branch then takes effect, and the leftovers (the replaced directory, a whiteout of the new name)
-//! are removed.
+//! directory that would merge with a lower one under its new name is made opaque. A single rename
+//! on the branch then makes the change visible. Finally, any replaced directory and any whiteout of
+//! the new name are removed.
 //!
 //! A directory can be renamed only if all of its contents move with it. If it has visible entries
 //! on lower branches, or would have to be copied up with its contents, the result is `EXDEV` and
@@ -255,9 +255,9 @@ impl<B: Branch> Union<B> {
         Ok(())
     }
 
-    /// Deletes a replaced file from a lower writable branch, because the rename only hides it
-    /// there. This frees the file's space and corrects its link count. Returns true if the file was
-    /// deleted.
+    /// Deletes the file that a rename replaced, if that file is on a lower writable branch, where
+    /// the rename only hides it. Deleting it frees its space and corrects its link count. Returns
+    /// true if the file was deleted.
     fn clear_shadowed(&self, to: &Side<'_, B>, target: &Found<B>) -> bool {
         let removable = target.stat.kind != Kind::Dir && target.top.writable();
         let at = to.parent.place_on(&target.top).filter(|_| removable);

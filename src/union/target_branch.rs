@@ -92,7 +92,8 @@ impl<B: Branch> Union<B> {
         let members = self.members();
         let branches = self.candidates(changes, &members, parent, None);
         let target = &members[policy.choose(&branches, source.index()).ok_or(Errno::EROFS)?];
-        // A hidden non-directory can be in the way on a branch that lacks the parent.
+        // If the target branch lacks the parent directory, a hidden non-directory with the same
+        // name can prevent its creation. In that case, fall back to the `tdp` policy.
         if policy != CopyUp::TopDownParent
             && let Err(Errno::EEXIST | Errno::ENOTDIR) = self.ensure_dir(changes, parent, target)
         {
@@ -177,7 +178,7 @@ impl<B: Branch> Union<B> {
     }
 
     /// Like [`Union::ensure_dir`], for rename and link. Returns `EXDEV` if a hidden non-directory
-    /// on that branch is in the way.
+    /// on that branch has the name of a directory that must be created.
     pub(super) fn reach_dir(
         &self,
         changes: &mut Changes,

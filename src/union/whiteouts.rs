@@ -7,8 +7,8 @@ use super::inode::BranchDir;
 use super::{Union, UnionEvent, reserved_names};
 
 impl<B: Branch> Union<B> {
-    /// Creates a whiteout as a hard link to the base file. Creates a separate file instead if
-    /// linking fails or the branch has `+nolwh`.
+    /// Creates a whiteout as a hard link to the branch's base file, `.wh..wh.aufs`. Creates a
+    /// separate file instead if linking fails or the branch has `+nolwh`.
     pub(super) fn make_whiteout(
         &self,
         at: &BranchDir<B>,
@@ -72,8 +72,9 @@ impl<B: Branch> Union<B> {
         self.emit_if_changed(made, Errno::EEXIST, event)
     }
 
-    /// Reports a successful change. If the change failed with the errno given in `before`, there
-    /// was nothing to do, so this returns success without reporting an event.
+    /// Reports an event for a successful change. The errno in the `before` argument means that the
+    /// change was already in effect. If the change failed with that errno, this function returns
+    /// success without reporting an event.
     fn emit_if_changed(
         &self,
         done: Result<()>,

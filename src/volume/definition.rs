@@ -2,8 +2,9 @@
 //!
 //! A volume is a named list of **bricks**, each a directory on a server. Every `replica`
 //! consecutive bricks form a **replica set**, and the hash of a file's name selects its set. The
-//! order of the bricks on the command line therefore matters. Each brick also has a number
-//! (`gv0-client-3`), under which the other bricks of its set record the writes that it missed.
+//! order of the bricks on the command line therefore matters. Each brick also has a numbered name
+//! (`gv0-client-3`). When a brick misses writes, the other bricks of its set record them under that
+//! name.
 //!
 //! glusterd stores the definitions, increments `version` on every change, and sends the whole
 //! definition to clients, bricks and self-heal daemons. Dispersed volumes, tiers, snapshots and
@@ -48,8 +49,8 @@ pub struct Brick {
     pub path: String,
     /// The UUID of the server's glusterd. Unlike `host`, it never changes.
     pub peer: Uuid,
-    /// The TCP port, in a definition that is used without glusterd. Otherwise it is 0, and clients
-    /// ask the glusterd on the brick's server.
+    /// The brick's TCP port, if the definition is used without glusterd. Otherwise this field is 0,
+    /// and clients get the port from the glusterd on the brick's server.
     #[serde(default)]
     pub port: u16,
     /// The N in `VOLUME-client-N`; `None` means the brick's index. A brick keeps its number when

@@ -23,8 +23,8 @@ impl Gfid {
 
     /// Returns a random gfid that shares its first two bytes with the last few hundred gfids.
     ///
-    /// Their handles then share a directory. With fully random gfids, a brick would have to create
-    /// one of 65,536 handle directories for almost every new file.
+    /// The handles of those files are then stored in the same directory. With fully random gfids, a
+    /// brick would have to create one of 65,536 handle directories for almost every new file.
     pub(crate) fn clustered() -> Self {
         static CLUSTER: Mutex<([u8; 2], u16)> = Mutex::new(([0; 2], 0));
         let mut gfid = Self::random();

@@ -4,9 +4,9 @@
 //! selects the brick. The function is Davies–Meyer over the TEA block cipher, as in ReiserFS: each
 //! 16-byte block of the name is the key, and the hash state is the plaintext.
 //!
-//! Programs such as rsync write `.name.Xy12Ab` and then rename it to `name`, which would leave most
-//! files on the wrong brick. Such names are therefore **munged** first: `.hello.Xy12Ab` hashes like
-//! `hello`.
+//! Programs such as rsync write `.name.Xy12Ab` and then rename it to `name`, so without special
+//! handling most of their files would end up on the wrong brick. Such names are therefore
+//! **munged** first: `.hello.Xy12Ab` hashes like `hello`.
 
 const DELTA: u32 = 0x9e37_79b9;
 const PART_ROUNDS: u32 = 6;

@@ -3,10 +3,11 @@
 //! [`plan`] is a pure function of the replicas' state, and [`super::client::heal`] carries it out.
 //! The rules are those of GlusterFS:
 //!
-//! * A replica that a trustworthy replica blames is a **sink**. The others are **sources**.
-//! * If none is blamed but they are dirty or differ in size, the biggest file wins, then the one
-//!   with the highest dirty count, then the newest.
-//! * If all are blamed, the file is in split-brain, and the user or a policy must choose.
+//! * A replica is a **sink** if it is blamed by a trustworthy replica (one that does not blame
+//!   itself). The other replicas are **sources**.
+//! * If no replica is blamed but the replicas are dirty or differ in size, the biggest file wins,
+//!   then the one with the highest dirty count, then the newest.
+//! * If all replicas are blamed, the file is in split-brain, and the user or a policy must choose.
 //!   Directories are the exception: their entries are merged.
 
 use serde::{Deserialize, Serialize};
@@ -101,7 +102,8 @@ fn best(kind: Kind, blames: &Blames, copies: &[Option<Inode>], sources: Kids) ->
         let copy = copies[i].as_ref()?;
         let size = if kind == Kind::Data { copy.iatt.size } else { 0 };
         let time = if kind == Kind::Metadata { copy.iatt.ctime } else { copy.iatt.mtime };
-        // An interrupted migration must not turn a promoted file back into a link-to file.
+        // Prefer a replica that is not a link-to file. Otherwise, healing after an interrupted
+        // migration could turn the migrated file back into a link-to file.
         Some((copy.linkto.is_none(), size, blames.dirty(i).get(kind), time))
     };
     sources
@@ -123,7 +125,8 @@ fn differ(kind: Kind, a: Option<&Inode>, b: Option<&Inode>) -> bool {
 }
 
 /// Returns the replica that `choice` selects, or the first of several equal ones. Returns `None` if
-/// all replicas are equal by that measure, or if the chosen brick is not in `among`.
+/// the criterion does not distinguish any of the replicas, or if the chosen brick is not one of the
+/// candidates in `among`.
 pub fn chosen(copies: &[Option<Inode>], among: Kids, choice: Choice) -> Option<usize> {
     let only = |rank: &dyn Fn(&Inode) -> (u64, i64, u32)| {
         let ranks: Vec<_> =

@@ -2,9 +2,9 @@
 //!
 //! Every directory exists on every subvolume (a replica set, or a single brick without
 //! replication). Each copy stores the **range** of hashes that belongs to its subvolume
-//! ([`super::xattr::DHT`]), and together the ranges cover all 2³² values. They are assigned when
-//! the directory is created, so a brick added later gets no files in an existing directory until
-//! `rebalance fix-layout` reassigns the ranges.
+//! ([`super::xattr::DHT`]), and together the ranges cover all 2³² values. The ranges are assigned
+//! when the directory is created, so a brick added later gets no files in an existing directory
+//! until `rebalance fix-layout` reassigns the ranges.
 
 /// One subvolume's hash range. On disk it is four big-endian u32: commit hash, type (0), start and
 /// stop.
@@ -132,7 +132,8 @@ impl Layout {
                 let now = overlap(self.0[i], before(i)) + overlap(self.0[j], before(j));
                 let swapped = overlap(self.0[j], before(i)) + overlap(self.0[i], before(j));
                 let width = |i: usize| self.0[i].map_or(0, |r| r.stop - r.start);
-                // The last range also takes the remainder of the division.
+                // Allow a small difference in width, because the last range also includes the
+                // remainder of the division.
                 let is_same_width = width(i).abs_diff(width(j)) as usize <= places.len();
                 if swapped > now && is_same_width {
                     self.0.swap(i, j);

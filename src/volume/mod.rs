@@ -3,9 +3,9 @@
 //! A **volume** combines directories on several servers, the **bricks**, into one file system.
 //! There is no metadata server: the hash of a file's name selects its bricks ([`hash`],
 //! [`layout`]). Each brick stores the file as a plain file and keeps the volume's own metadata in
-//! extended attributes ([`xattr`]). The client writes to every replica itself. Replicas that
-//! received a write record which ones missed it ([`replicate`]), and self-heal later copies the
-//! missed changes ([`heal`]).
+//! extended attributes ([`xattr`]). The client writes to every replica itself. The replicas that
+//! received a write keep a record of the replicas that missed it ([`replicate`]), and self-heal
+//! later copies the missed changes ([`heal`]).
 //!
 //! The pure modules are [`gfid`], [`hash`], [`layout`], [`xattr`], [`replicate`], [`heal`],
 //! [`definition`] and [`options`]. The processes built on them are:

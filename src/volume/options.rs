@@ -65,7 +65,7 @@ pub const OPTIONS: &[Known] = &[
     Known { key: "terrarium.restart-bricks", default: "off" },
 ];
 
-/// The reason why an option cannot be set. The text follows `volume set: failed: `.
+/// The reason why an option cannot be set. The text is printed after `volume set: failed: `.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum OptionError {
     #[error("option : {key} does not exist\nDid you mean {nearest}?")]
@@ -97,7 +97,8 @@ pub(crate) fn for_translator(volume: &Volume, translator: &str) -> Vec<(String, 
     volume.options.iter().filter_map(local).collect()
 }
 
-/// Checks that an option exists and accepts `value`. The error follows `volume set: failed: `.
+/// Checks that an option exists and accepts `value`. The error is printed after `volume set:
+/// failed: `.
 pub fn check(key: &str, value: &str) -> Result<(), String> {
     validate(key, value).map(drop).map_err(|error| error.to_string())
 }
@@ -131,7 +132,8 @@ pub fn is_on(volume: &Volume, key: &str) -> bool {
     boolean(value(volume, key)).unwrap_or(false)
 }
 
-/// Returns the key most similar to a mistyped one: first by section, then within that section.
+/// Returns the key that is most similar to a mistyped key. It first finds the closest section (the
+/// part before the dot), and then the closest key in that section.
 pub(crate) fn nearest(key: &str) -> &'static str {
     let (section, option) = key.split_once('.').unwrap_or((key, key));
     let sections = TABLE.iter().map(|row| (edit_distance(section, row.section()), row.section()));

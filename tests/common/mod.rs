@@ -30,8 +30,8 @@ pub struct Home {
     dir: tempfile::TempDir,
 }
 
-/// Returns the users that the tests can run as: always an ordinary user, and root if the tests were
-/// started as root.
+/// Returns the users that the tests can run as: an ordinary user in every case, and also root if
+/// the tests were started as root.
 pub fn everybody() -> Vec<Who> {
     if nix::unistd::geteuid().is_root() {
         vec![Who::Root, Who::User]

@@ -19,7 +19,8 @@ fn a_frozen_container_makes_no_progress_and_can_be_stopped() {
     check(script, "FROZEN\nc1\nstill\nSTOPPED\n1\n", &["lxc-unfreeze -n c1"]);
 }
 
-/// A world that root opened enforces the limits. An ordinary user's world explains why it cannot.
+/// Cgroup limits are enforced in a world that root opened. In an ordinary user's world, a message
+/// explains why they cannot be enforced.
 #[test]
 fn cgroup_limits_apply_only_in_roots_world() {
     let start = "make c1 'lxc.cgroup2.memory.max = 32M' 'lxc.cgroup.pids.max = 100'; lxc-start c1";

@@ -34,7 +34,8 @@ fn each_distribution_installs_with_its_own_package_manager() {
     check_as(Who::User, script, &expected, &["target not found: nothing"]);
 }
 
-/// `getconf` comes with the C library, so every host has it, but no image does.
+/// The test uses `getconf` because every host has it (it comes with the C library), but no image
+/// does.
 #[test]
 fn a_container_gets_a_program_from_the_host_and_can_remove_it() {
     let script = r#"

@@ -10,8 +10,8 @@ mod network;
 
 /// The program under test.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_terrarium");
-/// Replaces the path of the pool's folder in transcripts. Both paths have the same length, so
-/// tables stay aligned.
+/// The path that transcripts show in place of the pool's real folder. Both paths have the same
+/// length, so tables stay aligned.
 const SHOWN: &str = "/tmp/golden";
 
 /// The servers `server1` to `server4`. Dropping the pool kills their processes.

@@ -26,7 +26,8 @@ fn it_survives_any_size() {
     session.types(LEADER).types("q").sees("0/10").types("q").ends(0);
 }
 
-/// The shell is a real bash on a terminal of its pane's size, and accepts input immediately.
+/// The shell is a real bash, its terminal has the size of the shell pane, and it accepts input
+/// immediately.
 #[test]
 fn the_shell_pane_runs_bash() {
     let mut session = Session::start(&["screen"]);

@@ -150,7 +150,7 @@ fn the_screen_opens_a_real_world() {
     session.kill(Signal::SIGHUP).ends(128 + Signal::SIGHUP as u32);
 }
 
-/// The world's disks, its nodes and the step are all restored.
+/// When a lab is reopened, the world's disks, its nodes and the current lab step are all restored.
 #[test]
 fn a_lab_resumes_where_it_was_left() {
     let mut session = Session::start(&[]);
@@ -160,7 +160,8 @@ fn a_lab_resumes_where_it_was_left() {
         .sees("OK")
         .types("touch ~/here; echo made\"\"it\r")
         .sees("madeit");
-    // The bottom row is drawn last, so the old shell is gone by then.
+    // Wait for the bottom row. It is drawn last, so once it appears, the old shell is no longer on
+    // the screen.
     session.types(LEADER).types("q").sees("0/10").sees("report");
     session.types("\r").sees("leads term").sees("server1:~#");
     session.types("clear; lab client n2 GET kept; ls ~\r").sees("yes").sees("here");
@@ -168,7 +169,8 @@ fn a_lab_resumes_where_it_was_left() {
 }
 
 /// The presenter's key reveals the answer, runs the next command and moves to the next step, and
-/// the shell is usable in between. The recording shows the same, with a marker for each step.
+/// the shell is usable in between. The recording shows the same session, with a marker for each
+/// step.
 #[test]
 fn a_lab_can_be_presented_and_recorded() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -223,8 +225,8 @@ fn where_namespaces_are_refused(session: &mut Session, command: &str) {
     session.types(&format!("unshare -Ur sh -c '{limit}; exec {PROGRAM} {command}'\r"));
 }
 
-/// Without a sandbox no lab runs, unless the user passes `--loopback`. With that option, Raft labs
-/// run, even two at once, but the other labs still do not.
+/// If the host refuses namespaces, no lab runs unless the user passes `--loopback`. With that
+/// option, Raft labs can run (even two at once), but the other labs still do not.
 #[test]
 fn labs_need_a_sandbox_unless_loopback_is_allowed() {
     let mut session = shell_in_a_folder();

@@ -75,8 +75,8 @@ fn turn(inputs: Vec<Input>) -> Vec<String> {
     recorder.0.take()
 }
 
-/// "Updated on stable storage before responding to RPCs" (Figure 2). All votes of a turn share one
-/// write, which stores the last vote.
+/// "Updated on stable storage before responding to RPCs" (Figure 2). If a node votes several times
+/// in one turn of its loop, it writes to disk only once, storing the last vote.
 #[test]
 fn votes_are_saved_before_they_are_given() {
     assert_eq!(

@@ -13,7 +13,8 @@
 //! * `settle`: delivers until no message is in flight.
 //! * `ask n1 SET x 5`: sends a client request. `n1/b` is a second client of n1.
 //! * `again n2 n1 SERIAL SET x 5`: forwards a request of n2's client to n1 a second time.
-//! * `matched n3 n1 2`: puts in flight n3's reply that its log matches n1's up to index 2.
+//! * `matched n3 n1 2`: injects a reply from n3 to n1, which says that their logs match up to index
+//!   2.
 //! * `crash n1`, `restart n1`, `cut n1-n2`, `heal`, `snapshots EVERY LAG`.
 //! * `state`, `logs`, `flying`: print the nodes, their logs, and the messages in flight.
 //!
@@ -166,7 +167,8 @@ impl Scene {
         Ok(())
     }
 
-    /// `c11` is client `a` of n1, `c12` its client `b`.
+    /// Builds a request from a node's client. Client `a` of n1 has the id `c11`, and client `b` of
+    /// n1 has the id `c12`.
     fn request(&self, name: &str, letter: &str, serial: u64) -> RequestId {
         let digit: u64 = name.trim_start_matches(char::is_alphabetic).parse().unwrap_or(0);
         let rank = u64::from(letter.bytes().next().unwrap_or(b'a') - b'a') + 1;

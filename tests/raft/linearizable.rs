@@ -4,7 +4,8 @@
 //!
 //! In general this needs a search. Here clients append unique letters to a string, so the final
 //! value *is* the order of all writes, and each reply shows its position in that order. It remains
-//! to check that no operation is ordered before one that had returned when it was called.
+//! to check real-time order: if operation A returned before operation B was called, B must not be
+//! ordered before A.
 
 /// An operation on the key.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,8 +56,9 @@ pub fn check(history: &[Call], last: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns a call's position in the linearization: the number of appends up to it, with a read
-/// ordered after the append that it saw. Returns `None` if it never returned and had no effect.
+/// Returns a call's position in the linearization, which is the number of appends up to that call.
+/// A read is ordered after the last append that it saw. Returns `None` if the call never returned
+/// and had no effect.
 fn place(call: &Call, letters: &[char]) -> Result<Option<(usize, bool)>, String> {
     match (&call.op, &call.returned) {
         (Op::Get, None) => Ok(None),

@@ -291,7 +291,8 @@ impl Model for Checked {
     }
 }
 
-/// Checks every state reachable from the initial one, and that the target situation is among them.
+/// Checks every state that is reachable from the initial state. Also checks that at least one of
+/// these states satisfies the `about` predicate.
 fn check(beginning: Cluster, about: fn(&Cluster) -> bool) {
     let budget = beginning.budget;
     let checker = Checked(beginning, about).checker().threads(2).spawn_bfs().join();

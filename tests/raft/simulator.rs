@@ -39,7 +39,7 @@ use super::linearizable::{Call, Got, Op, check};
 struct Machine {
     disk: Rc<RefCell<Disk>>,
     sent: Rc<RefCell<Vec<Envelope>>>,
-    /// If set, the node crashes at its next write, either just before or just after it.
+    /// If set, the node crashes just before or just after its next disk write.
     dies: Rc<Cell<Option<Death>>>,
 }
 
@@ -105,7 +105,7 @@ struct Cluster {
     entries: BTreeMap<(Index, Term), (Entry, Term)>,
     committed: BTreeMap<Index, Entry>,
     seen_commit: Vec<Index>,
-    /// The latest heartbeat round of each term that reached a node.
+    /// For each node and term, the latest heartbeat round that reached the node.
     heard: BTreeMap<(usize, Term), u64>,
 }
 
@@ -159,8 +159,8 @@ impl Cluster {
     }
 
     /// Simulates one tick: messages arrive in any order, clients send requests, detail mode is
-    /// toggled, and the nodes' clocks advance at different rates. A node handles its inputs either
-    /// in one turn or in one turn each.
+    /// toggled, and the nodes' clocks advance at different rates. A node handles either all of its
+    /// inputs in a single turn of its loop, or each input in a separate turn.
     fn turn(&mut self) {
         self.now += 1;
         let mut inputs = self.arriving();

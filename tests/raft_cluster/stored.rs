@@ -41,7 +41,7 @@ fn run(cluster: &mut Cluster, commands: &str) -> String {
 #[test]
 fn a_version_1_log_is_migrated_with_its_snapshot() {
     let original = fixture("9d4259f/raft.redb.gz");
-    // `new` is what a migration leaves behind if it is killed while writing.
+    // The file `new` is left behind by a migration that is killed while writing.
     let mut cluster = cluster_with(&[("raft.redb", &original), ("new", b"RAFT-")]);
     let data = cluster.data(0);
     assert_eq!(cluster.saved_log(0)["snapshot"], 16_384);
@@ -65,7 +65,8 @@ fn a_migration_that_was_killed_before_its_last_step_is_completed() {
     assert!(data.join("raft.redb.migrated").exists());
 }
 
-/// Version 2 ignored `raft.redb`, so a folder can have both files. The later history wins.
+/// Version 2 ignored `raft.redb`, so a folder can have both that file and `raft.wal`. The node uses
+/// the file with the more recent history.
 #[test]
 fn a_version_2_log_opens_and_an_unrelated_version_1_log_is_kept() {
     let (v1, v2) = (fixture("9d4259f/raft.redb.gz"), fixture("c42274f1/raft.wal.gz"));

@@ -8,26 +8,28 @@ use terrarium::report::hand_in::{self, Cover};
 
 use crate::class::*;
 
-/// Among a hundred submissions, each kind of forgery is flagged and no honest student is.
+/// Among a hundred submissions, each kind of forgery is flagged, and no honest submission is
+/// flagged.
 #[test]
 fn forgeries_are_flagged_and_honest_work_is_not() {
     let class = Class::new();
     for number in 0..90 {
         class.hand_in(&format!("{number}.html"), &honest(&class, &number.to_string()));
     }
-    // An edited record, without new hashes.
+    // A record was edited, and the hashes were not recomputed.
     let text = honest(&class, "90");
     class.hand_in(
         "90.html",
         &text.replacen("\"passed_at\":1790000000", "\"passed_at\":1790000001", 1),
     );
-    // Evidence without the required event, with new hashes.
+    // The required event was removed from the evidence, and the hashes were recomputed.
     let emptied = |number: &str| {
         let seed = seed_of(KEY, number);
         changed(&log_of(&class, seed), |page| page.evidence.events.retain(|event| event.seq != 40))
     };
     class.hand_in("91.html", &hand_in::text(&emptied("91"), &cover("91")).unwrap());
-    // The same evidence, but from another version of the lab, so the recorded result is accepted.
+    // The same incomplete evidence, but marked as coming from another version of the lab. In that
+    // case the grader accepts the recorded result.
     let other = changed(&emptied("191"), |page| page.edition = "before".into());
     class.hand_in("191.html", &hand_in::text(&other, &cover("191")).unwrap());
     // Another student's evidence under one's own name.
@@ -49,7 +51,8 @@ fn forgeries_are_flagged_and_honest_work_is_not() {
     class.hand_in("95.html", &honest(&class, "95"));
     let page = std::fs::read_to_string(class.path("95.html")).unwrap();
     std::fs::write(class.path("95.html"), page.replace('\n', "\r\n")).unwrap();
-    // Work from before joining, which is allowed, and two files with one number.
+    // Work that was done before the student joined the course, which is allowed. Then two files
+    // with the same student number.
     class.hand_in("96.html", &hand_in::text(&log_of(&class, 5), &cover("96")).unwrap());
     class.hand_in("97.html", &honest(&class, "97"));
     let later = Cover { made: cover("97").made + 1, ..cover("97") };
@@ -80,7 +83,7 @@ fn forgeries_are_flagged_and_honest_work_is_not() {
     let text = honest(&class, "98");
     std::fs::write(class.path("12x.html"), hand_in::page_with(&page("Student 98"), &text).unwrap())
         .unwrap();
-    // A forged page does not replace the original.
+    // A forged page must not replace the genuine submission.
     let text = honest(&class, "102");
     class.hand_in("102.html", &text);
     std::fs::write(
@@ -140,10 +143,10 @@ fn forgeries_are_flagged_and_honest_work_is_not() {
     );
 }
 
-/// Each student has one row, wherever their files are. Quoting the same source costs no points.
-/// Points are withheld if the work is a copy, uses the values of another student number, or shares
-/// its student number with another student. An archive whose unpacked contents are also present is
-/// not a second submission.
+/// Each student has one row, wherever their files are. Students who quote the same source lose no
+/// points. Points are withheld if the work is a copy, uses the values of another student number, or
+/// shares its student number with another student. If both an archive and its unpacked contents are
+/// present, they count as one submission.
 #[test]
 fn each_student_has_one_row() {
     let class = Class::new();
@@ -254,8 +257,8 @@ fn each_student_has_one_row() {
     let mut all = [&expected[..], &[" Gus ", " Mal Ice ", " 王芳 "].map(str::to_owned)].concat();
     all.sort();
     assert_eq!(rows(), all);
-    // A student who uses another student's number does not replace that student. The teacher
-    // decides.
+    // A submission under another student's number does not replace that student's own submission.
+    // The teacher decides between them.
     worse("Eve", "12", "Eve");
     assert!(
         ["12 Li Hua ", "12 Eve "].iter().all(|row| rows().contains(&(*row).to_owned())),
@@ -312,7 +315,8 @@ fn hints_and_demonstrations_cost_points() {
     class.hand_in("1.html", &hand_in::text(&book, &cover("1")).unwrap());
     assert_eq!(doubts(&class.grades()["1.html"]), ["edition"]);
     class.hand_in("1.html", &honest(&class, "1"));
-    // A lab that no student submitted is not graded, unless there is only one submission.
+    // A lab that no student submitted is left out of the grades, except when only a single
+    // submission is being graded.
     std::fs::create_dir(class.path("labs/unset")).unwrap();
     for name in ["lab.yaml", "en.yaml", "zh-CN.yaml"] {
         std::fs::copy(class.path("labs/lab").join(name), class.path("labs/unset").join(name))

@@ -25,7 +25,8 @@ fn the_report_shows_the_first_answer() {
     };
     let text = report(&honest(&class, "1"));
     assert!(text.contains("**I predicted:** rice. **Outcome:** tea."), "{text}");
-    // The report says when the cluster was replaced, because terms would seem to go backwards.
+    // The report says when the cluster was replaced, because otherwise the Raft terms would seem to
+    // go backwards.
     let renewed = changed(&log_of(&class, seed_of(KEY, "1")), |page| {
         let era =
             Era { leader: "n1".into(), term: 1, from: page.step.len() as u64, ..Era::default() };
@@ -114,7 +115,8 @@ fn a_student_joins_and_submits() {
         stderr(&nobody)
     );
     assert!(class.terrarium(&["course", "join", KEY, "5", "--name", "Li Hua"]).status.success());
-    // A word of the title finds the lab, and the empty input is refused.
+    // A word from the title is enough to find the lab. The command then fails because its input is
+    // empty.
     assert_eq!(class.terrarium(&["explain", "a"]).status.code(), Some(3));
     let nothing = class.terrarium(&["submit", "--yes", "--out", "early"]);
     assert!(
@@ -154,7 +156,8 @@ fn a_student_joins_and_submits() {
     let grade = &class.grades()["5.html"];
     assert_eq!((grade["name"].as_str(), grade["points"].as_f64()), (Some("Li Hua"), Some(60.0)));
     assert_eq!(doubts(grade), Vec::<&str>::new());
-    // Steps that were passed keep their old values when the lab is restarted.
+    // Steps that were passed before joining the course keep their old values, even after the lab is
+    // restarted.
     std::fs::remove_file(progress.join("lab.json")).unwrap();
     std::fs::write(progress.join("book.jsonl"), log_of(&class, 1)).unwrap();
     assert!(stderr(&class.terrarium(&["submit", "--yes"])).contains("before joining"));

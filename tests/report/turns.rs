@@ -12,8 +12,9 @@ use terrarium::world::{Event, What};
 
 use crate::class::typed;
 
-/// A snapshot shows the state after the command that caused the turning point. The last snapshot
-/// shows the last disk scan.
+/// A turning point is an event that the report illustrates with a snapshot. Each snapshot shows the
+/// state after the command that caused its turning point. The last snapshot shows the result of the
+/// last disk scan.
 #[test]
 fn a_snapshot_matches_its_caption() {
     let ended = || What::Process(Process::Ended { how: "killed by SIGKILL".into() });
@@ -41,7 +42,8 @@ fn a_snapshot_matches_its_caption() {
         .map(|(world, _)| world.container.containers.keys().cloned().collect::<String>());
     assert_eq!(containers.collect::<Vec<_>>(), ["", "late"]);
     assert_eq!(seen[0].0.seq, 3, "the line has ended");
-    // A truncated entry is shown while it exists, and takes precedence over an ordinary write.
+    // For a log truncation, the snapshot shows the state just before the entry was removed. A
+    // truncation is chosen as a turning point in preference to an ordinary write.
     let written = |index| {
         let entry = EntryView { index, term: 1, text: "SET x 1".into() };
         What::Raft(RaftEvent::Appended { entries: vec![entry] })

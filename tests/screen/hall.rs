@@ -75,7 +75,7 @@ fn hall() -> Stage {
     stage
 }
 
-/// Returns the text typed after this number of clock ticks.
+/// Advances the clock by `letters` ticks, and returns the text that the script typed in that time.
 fn after(stage: &mut Stage, letters: usize) -> String {
     for _ in 0..letters {
         stage.act(Action::Time(stage.ui.now + 1_000_000));
@@ -83,7 +83,8 @@ fn after(stage: &mut Stage, letters: usize) -> String {
     stage.typed()
 }
 
-/// A second press types the rest at once. Auto-repeat counts as one press.
+/// Pressing the key again while a command is being typed types the rest of the command at once.
+/// Auto-repeat counts as one press.
 #[test]
 fn the_presenter_key_types_the_next_command() {
     let mut stage = hall();
@@ -144,7 +145,8 @@ fn the_lecturer_has_notes() {
     assert!(!read(&progress).contains("PgDn will type"), "skipped commands are not listed");
 }
 
-/// Automatic slow motion hides the next leader; a manual rewind shows it.
+/// During automatic slow motion, the screen does not reveal who the next leader will be. During a
+/// manual rewind, it does.
 #[test]
 fn slow_motion_does_not_reveal_later_events() {
     let mut stage = hall();
@@ -261,8 +263,8 @@ fn the_presenter_key_reveals_the_answer() {
     assert_eq!(after(&mut stage, 3), "tim");
 }
 
-/// All questions are asked before any command runs. Afterwards the screen shows the question whose
-/// answer is known.
+/// All questions are asked before any command runs. After the commands have run, the screen shows
+/// whichever question's correct answer has been determined.
 #[test]
 fn questions_are_asked_in_order() {
     let mut stage = hall();
@@ -291,8 +293,8 @@ fn questions_are_asked_in_order() {
     );
 }
 
-/// A command that is waiting while time is frozen is interrupted. If time was unfrozen too early,
-/// the step restarts.
+/// The presenter's key interrupts a command that is blocked because time is frozen. If a step needs
+/// frozen time and time was unfrozen too early, the key restarts the step.
 #[test]
 fn frozen_time_never_blocks_the_presenter() {
     let mut stage = hall();
@@ -373,7 +375,7 @@ fn an_impossible_step_is_restarted_and_then_skipped() {
     assert_eq!(stage.press("<pgdn>").effects, [Effect::Lesson(Wish::Undo)]);
 }
 
-/// The audience's missing answer does not count as a mistake.
+/// If the audience has not answered a question, that does not count as a mistake.
 #[test]
 fn an_answer_found_by_a_check_is_revealed() {
     let mut stage = hall();
@@ -437,7 +439,7 @@ fn faults_outside_the_script_are_repaired_first() {
     assert_eq!(after(&mut stage, 20), "lab thaw\r");
 }
 
-/// Any key restores the screen.
+/// Any key brings back a blanked screen.
 #[test]
 fn the_dot_key_blanks_the_screen() {
     let mut stage = hall();

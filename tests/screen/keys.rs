@@ -86,8 +86,8 @@ fn the_freeze_key_thaws_a_frozen_world() {
     assert_eq!(stage.press("<esc> ").effects, [Effect::Send(Command::Thaw)]);
 }
 
-/// The confirmation prompt states the cost. If the user types more letters, the whole word goes to
-/// the shell.
+/// The confirmation prompt states what the action will cost. If the user keeps typing letters
+/// instead of confirming (Esc, then `head`), the whole word goes to the shell.
 #[test]
 fn costly_actions_need_confirmation() {
     let wished = |keys: &str| Stage::lab("en", 80, 24).press(keys).effects.clone();
@@ -396,7 +396,7 @@ fn a_wrong_answer_keeps_its_question() {
     assert_eq!(asked(&stage).as_deref(), Some("notice"));
 }
 
-/// The acknowledgement appears at every width, even if the choices are short.
+/// The message "Noted." appears at every screen width, even if the question's choices are short.
 #[test]
 fn an_answer_that_cannot_be_checked_yet_is_acknowledged() {
     for (width, height) in [(80, 24), (120, 24), (120, 40)] {
@@ -430,7 +430,7 @@ fn language_and_theme_switch_and_are_saved() {
     assert_eq!(stage.effects, [Effect::Keep, Effect::Keep]);
 }
 
-/// A failure returns to the list and shows the reason.
+/// If a lab fails to open, the screen returns to the list of labs and shows the reason.
 #[test]
 fn a_lab_that_cannot_be_opened_says_why() {
     let mut stage = Stage::list("en", 80, 24);

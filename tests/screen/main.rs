@@ -103,8 +103,8 @@ fn captions_describe_the_cluster() {
     }
 }
 
-/// The colour of a node shows its term, and a bright shade marks a settled state. Granted and
-/// refused votes look different.
+/// The colour of a node shows its term, and a bright shade marks a leader or a candidate. Granted
+/// and refused votes look different.
 #[test]
 fn colours_encode_term_and_outcome() {
     let ground = |paint| {
@@ -163,7 +163,8 @@ fn held_messages_do_not_overlap() {
     }
 }
 
-/// While a question is open, a storage caption gives the state but not the reason.
+/// While a question is open, the caption of a storage diagram describes the state but does not
+/// explain it, because that could reveal the answer.
 #[test]
 fn the_caption_does_not_reveal_an_answer() {
     let mut stage = Stage::storage(&storage::brick_down(), Picture::Volume, "en", 120, 40);

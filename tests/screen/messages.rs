@@ -33,8 +33,9 @@ fn defined(language: &str) -> Vec<String> {
     definition.captures_iter(&text).map(|found| found[1].to_owned()).collect()
 }
 
-/// Returns the ids that `source` passes directly to a function that translates. With `prefixes`,
-/// also returns every literal that starts like a known id, because ids are often chosen in a `match`.
+/// Returns the ids that `source` passes directly to a function that translates. If `prefixes` is
+/// given, also returns every literal that starts like a known id, because ids are often chosen in a
+/// `match`.
 fn used(source: &str, prefixes: Option<&BTreeSet<&str>>) -> Vec<String> {
     let source = source.split("#[cfg(test)]\nmod tests {").next().unwrap();
     let mut calls = r"\.tr|(?-u:\b)told|(?-u:\b)texts(?:\(\))?[ \n]*\.(?:get|with)".to_owned();

@@ -145,8 +145,8 @@ pub fn partition() -> Story {
     story
 }
 
-/// n3 leads term 4. n1 has acknowledged its newest entry, n2 has just stored it, and n4 and n5 have
-/// not received it.
+/// n3 leads term 4. n1 has acknowledged n3's newest entry, n2 has just stored that entry, and n4
+/// and n5 have not received it.
 pub fn replication() -> Story {
     let log = [
         (1, "no-op"),

@@ -44,8 +44,9 @@ fn the_arrows_move_in_time() {
     assert_eq!(seen(stage.act(Action::Time(now + 60_000_000))), None, "until it is now again");
 }
 
-/// When rewound to before the cluster was replaced, the timeline shows the old leaders. When
-/// rewound to before a volume existed, it shows the later periods.
+/// After a rewind to a time before the cluster was replaced, the timeline shows the old cluster's
+/// leaders. After a rewind to a time before a volume existed, the timeline still shows the volume's
+/// later periods.
 #[test]
 fn the_timeline_follows_a_rewind() {
     let after = |story: super::story::Story| {
@@ -68,7 +69,7 @@ fn the_timeline_follows_a_rewind() {
     assert!(has(&stage, "n5 leads term 1") && !has(&stage, "n3 leads term 2"));
     assert!(has(stage.press("<esc><left>"), "n3 leads term 2"));
 
-    // A node learns late that it has won, when the next leader already exists.
+    // A node learns that it has won its election only after the next leader has been elected.
     let mut late = super::moments::calm();
     late.state("n4", Role::Leader, 8, "n4", "won").state("n3", Role::Leader, 7, "n3", "won");
     late.state("n3", Role::Follower, 8, "n4", "found_leader");
@@ -92,8 +93,8 @@ fn a_closed_world_has_no_leader() {
     assert_eq!(story.world().raft.eras.last().and_then(|era| era.until), Some(seen));
 }
 
-/// A rebuilt moment equals the original state across segments, and stepping back and forth is
-/// reversible.
+/// A past state that is rebuilt from the history equals the original state, even across the
+/// history's segment boundaries. Stepping back and then forward returns to the same state.
 #[test]
 fn a_rebuilt_moment_equals_the_original() {
     let (mut past, mut world) = (Past::default(), World::default());
@@ -349,8 +350,8 @@ fn a_refusal_is_explained() {
     story.happens("shell", false, typed(0)).wait(30_000).happens("shell", false, typed(0));
     assert!(!why(&story).contains("exit status"), "an old failure is no longer explained");
 
-    // For a file, the page lists the commands on that file and on the servers, but not processes
-    // that exited normally.
+    // For a failed command on a file, the page lists earlier commands that touched that file or the
+    // servers. It does not list processes that exited normally.
     let mut story = super::story::Story::new(super::story::BEGIN);
     let command = |text: &str| What::Command { text: text.into(), by: "lab".into(), refused: None };
     let types = |line: &str, status| What::Typed {
@@ -437,7 +438,8 @@ fn a_step_down_is_explained() {
 }
 
 /// An isolated leader steps down because its link was healed, and faults from an earlier step are
-/// part of the chain of causes. The heal is not a cause of later traffic on that link.
+/// part of the chain of causes. The `lab heal` command is not listed as a cause of later traffic on
+/// that link.
 #[test]
 fn healing_a_link_is_a_cause() {
     let mut stage = Stage::lab("en", 120, 40);

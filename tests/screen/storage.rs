@@ -222,7 +222,7 @@ pub fn one_image() -> Story {
         whiteouts: whiteouts.into(),
     };
     let names = vec![
-        // Recreated directly in the branch, next to its whiteout.
+        // A name that was recreated directly in the branch, so it exists next to its whiteout.
         name("/srv", &[0], &[1], &[0]),
         name("/etc", &[0, 1], &[], &[]),
         name("/etc/hostname", &[0], &[1], &[]),
@@ -255,7 +255,8 @@ pub fn one_image() -> Story {
     story
 }
 
-/// The branch is removed before the list of names is updated.
+/// The diagram must cope with a branch being removed before the union has reported its new list of
+/// file names.
 #[test]
 fn removing_a_branch_does_not_break_the_diagram() {
     let mut story = one_image();

@@ -75,7 +75,7 @@ proptest! {
     #![proptest_config(config())]
 
     /// No sequence of keys, sizes, output and events makes drawing panic. No key changes the world
-    /// without Esc, and none discards work without confirmation.
+    /// unless Esc was pressed first, and no key discards work without confirmation.
     #[test]
     fn the_screen_survives_random_input(
         inputs in prop::collection::vec(input(), 1..60),

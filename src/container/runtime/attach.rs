@@ -1,9 +1,9 @@
 //! Running a command in a running container, as `lxc-attach` does.
 //!
-//! The process enters all namespaces of the container's init at once, through its pidfd. If the
-//! user is at a terminal, the process opens a new terminal in the container's own `/dev/pts`. Then
-//! it forks, because only a new process can be in another pid namespace. The child drops the same
-//! capabilities as init and executes the command.
+//! The process uses a pidfd of the container's init to enter all of init's namespaces at once. If
+//! the user is at a terminal, the process opens a new terminal in the container's own `/dev/pts`.
+//! Then it forks, because entering a pid namespace takes effect only for child processes. The child
+//! drops the same capabilities as init and executes the command.
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal};
@@ -25,7 +25,8 @@ use super::{Doing, Error, sys};
 use crate::sandbox::enter::open_pid;
 use crate::sandbox::inherited::stand_on;
 
-/// Variables that describe the server. In a container they would mislead this program's tools.
+/// Environment variables that describe the server. They are not passed into a container, where they
+/// would make Terrarium's commands behave as if they ran on the server.
 const SERVER_VARIABLES: &[&str] =
     &["TERRARIUM_SERVER", "TERRARIUM_ROOT", "TERRARIUM_LOOPBACK", "TERRARIUM_KEEPER"];
 
@@ -156,8 +157,9 @@ impl Attach {
     }
 }
 
-/// Returns the namespaces that the container does not share with this process. The kernel refuses
-/// to enter a shared namespace from inside the container's user namespace.
+/// Returns the namespaces that the container does not share with this process. Shared namespaces
+/// must be left out, because the kernel refuses to enter them from inside the container's user
+/// namespace.
 fn own_namespaces(pid: i32) -> CloneFlags {
     let id = |whose: &str, kind: &str| fs::read_link(format!("/proc/{whose}/ns/{kind}")).ok();
     let optional = [("net", CloneFlags::CLONE_NEWNET), ("cgroup", CloneFlags::CLONE_NEWCGROUP)];

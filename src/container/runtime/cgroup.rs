@@ -1,8 +1,9 @@
 //! A container's control groups, `lxc.payload.NAME`.
 //!
-//! A world has cgroups only if root opened it. The sandbox mounts the world's own cgroups writable
-//! and all others read-only. Moving a process into a cgroup takes several milliseconds, so a
-//! container gets cgroups only when its config or `lxc-cgroup` needs them.
+//! A world has cgroups only if the host's root user opened the world. The sandbox mounts the
+//! world's own cgroups writable and all other cgroups read-only. Moving a process into a cgroup
+//! takes several milliseconds, so a container gets cgroups only when its config or `lxc-cgroup`
+//! needs them.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -40,7 +41,8 @@ impl Cgroups {
         any
     }
 
-    /// Moves a process into each of the cgroups that exists. A `pid` of 0 means this process.
+    /// Moves a process into the container's cgroups, skipping any that do not exist. A `pid` of 0
+    /// means this process.
     pub fn add(&self, pid: i32) {
         for dir in &self.0 {
             let _ = fs::write(dir.join("cgroup.procs"), pid.to_string());

@@ -18,7 +18,8 @@ pub fn become_root() -> Result<(), Error> {
 
 /// Switches to the given user and group ids, and drops the supplementary groups.
 pub(super) fn become_user((uid, gid): (u32, u32)) -> Result<(), Error> {
-    // A user namespace with a single id forbids this call, but then there are no groups to drop.
+    // This call fails in a user namespace that maps only one id. The error can be ignored, because
+    // such a namespace has no groups to drop.
     let _ = unistd::setgroups(&[]);
     let (user, group) = (Uid::from_raw(uid), Gid::from_raw(gid));
     let changed =
@@ -43,8 +44,8 @@ pub(super) fn set_limits(spec: &Spec) -> Result<(), Error> {
     for (name, soft, hard) in &spec.prlimits {
         let resource = resource(name).ok_or_else(|| explain("container-prlimit-name", name))?;
         let [soft, hard] = [soft, hard].map(|limit| limit.unwrap_or(RLIM_INFINITY));
-        // The world keeps this limit at 1, because any other value lets the kernel start the
-        // host's crash handler (see `sandbox::inherited`).
+        // The world keeps the core dump size limit at 1, because any other value lets the kernel
+        // start the host's crash handler (see `sandbox::inherited`).
         if resource == Resource::RLIMIT_CORE {
             continue;
         }

@@ -1,7 +1,8 @@
 //! Freezing a container with SIGSTOP.
 //!
-//! LXC uses the cgroup freezer. An ordinary user's world has no cgroups, and a process frozen by
-//! the version 1 freezer cannot even be killed, which would keep a world from closing.
+//! LXC uses the cgroup freezer. Terrarium does not, for two reasons. First, an ordinary user's
+//! world has no cgroups. Second, a process frozen by the cgroup v1 freezer cannot even be killed,
+//! which would keep a world from closing.
 
 use std::time::{Duration, Instant};
 

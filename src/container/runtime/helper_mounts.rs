@@ -17,7 +17,8 @@ use super::{Doing, Error};
 
 /// Mounts the file systems and rewrites `spec` to use their mount points.
 pub(super) fn mount(place: &ContainerDir, spec: &mut Spec) -> Result<(), Error> {
-    // A killed monitor or a reopened world leaves mounts that may no longer match the config.
+    // Release old mounts first. Mounts can be left over after a monitor was killed or the world was
+    // reopened, and they may no longer match the config.
     release(place, Some(spec));
     if let Some(layers) = &spec.layers {
         if let Some(missing) = layers.lower.iter().find(|path| !Path::new(path).is_dir()) {

@@ -45,8 +45,8 @@ pub(super) fn libraries(programs: &[&str]) -> io::Result<BTreeSet<String>> {
 }
 
 /// Returns the commands of a package that is not in the catalogue. These are the commands that the
-/// host's dpkg lists for the package. The package's own name is added if dpkg lists no commands, or
-/// if the host has a program with that name.
+/// host's dpkg lists for the package. The package's name is also treated as a command if dpkg lists
+/// no commands, or if the host has a program with that name.
 pub(crate) fn commands_of(package: &str) -> Vec<String> {
     let list = fs::read_to_string(format!("/var/lib/dpkg/info/{package}.list")).unwrap_or_default();
     let files = list.lines().filter_map(|path| path.rsplit_once('/'));

@@ -120,7 +120,8 @@ fn create_terminal(name: &str) -> io::Result<[OwnedFd; 2]> {
 /// Mounts the root file system in preparation for `pivot_root`, and returns its path.
 fn mount_root(plan: &Plan, layers: Option<&Layers>) -> Result<String, Error> {
     let (none, bind) = (None::<&str>, MsFlags::MS_BIND | MsFlags::MS_REC);
-    // A mount on top of `/` cannot be entered by its path, so a shared root is bound elsewhere.
+    // If the container's root is `/` itself, bind it at another path, because a mount on top of `/`
+    // cannot be entered by its path.
     let elsewhere = || store::runtime_dir().display().to_string();
     let path = if plan.rootfs == "/" { elsewhere() } else { plan.rootfs.clone() };
     match layers.filter(|layers| layers.backend == Backend::Overlay) {
@@ -247,8 +248,8 @@ fn make_dir(path: &Path) -> io::Result<()> {
     fs::DirBuilder::new().recursive(true).mode(0o755).create(path)
 }
 
-/// Adds flags to a bind mount. The mount keeps the flags that it has, except that read-only is set
-/// or cleared as requested.
+/// Adds flags to a bind mount. The mount's existing flags are kept, except for the read-only flag,
+/// which is set or cleared as requested.
 fn change_flags(path: &str, flags: Flags) -> io::Result<()> {
     // The four low ST_* flags equal their MS_* counterparts.
     let had = nix::sys::statvfs::statvfs(path)?.flags().bits() & 0xf;
@@ -262,7 +263,8 @@ fn change_flags(path: &str, flags: Flags) -> io::Result<()> {
 
 /// Enters the user namespace with a locked copy of the mounts, and drops privileges.
 fn enter_user_namespace(spec: &Spec, holder: &OwnedFd) -> Result<(), Error> {
-    // An ordinary user's world forbids cgroup namespaces, and the container works without one.
+    // Ignore errors: an ordinary user's world forbids cgroup namespaces, and the container works
+    // without one.
     let _ = unshare(CloneFlags::CLONE_NEWCGROUP);
     setns(holder, CloneFlags::CLONE_NEWUSER).doing(|| "setns(CLONE_NEWUSER)")?;
     unshare(CloneFlags::CLONE_NEWNS).doing(|| "unshare(CLONE_NEWNS)")?;
@@ -298,8 +300,8 @@ fn use_console(spec: &Spec) -> nix::Result<()> {
     leave_terminal()?;
     let flags = OFlag::O_RDWR | OFlag::O_NOCTTY | OFlag::O_CLOEXEC;
     let Ok(console) = open("/dev/console", flags, Mode::empty()) else { return Ok(()) };
-    // A real init leaves the console to a login process. Any other program gets it as its
-    // controlling terminal, so that Ctrl-C and job control work.
+    // A real init must leave the console free for a login process. Any other program gets the
+    // console as its controlling terminal, so that Ctrl-C and job control work.
     if spec.init.first().is_some_and(|program| !program.ends_with("/init")) {
         // SAFETY: the call takes no pointers.
         unsafe { libc::ioctl(console.as_raw_fd(), libc::TIOCSCTTY, 0) };

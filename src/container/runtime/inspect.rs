@@ -65,8 +65,9 @@ pub(crate) fn members(init: i32) -> Vec<i32> {
     everybody().into_iter().filter(|pid| namespace(pid, "pid").as_ref() == Some(&own)).collect()
 }
 
-/// Returns a process's id inside its container and its command line. Processes that run a lab's
-/// checks are omitted, because reporting one check would trigger another.
+/// Returns a process's PID inside its container, together with its command line. Returns `None` for
+/// a process that runs a lab's check, because reporting that process would cause the lab to run its
+/// checks again.
 fn process(pid: i32) -> Option<(i32, String)> {
     let read = |file: &str| fs::read(format!("/proc/{pid}/{file}")).ok();
     let unseen = crate::world::UNSEEN.as_bytes();

@@ -14,9 +14,10 @@
 //! ```
 //!
 //! PID 1 enters the user namespace last. Everything mounted before that belongs to the world's root
-//! user, so the kernel locks those mounts when it copies them for the container. Masks therefore
-//! stay in place and read-only mounts stay read-only. Root in the container has privileges only
-//! over the container's own namespaces, whether root or an ordinary user opened the world.
+//! user, so the kernel locks those mounts when it copies them for the container. The mounts that
+//! hide parts of `/proc` and `/sys` therefore stay in place, and read-only mounts stay read-only.
+//! Root in the container has privileges only over the container's own namespaces, whether root or
+//! an ordinary user opened the world.
 //!
 //! * On disk: [`store`] (configs and names), [`rootfs`] (root file systems), `unpack` (images).
 //! * Starting: [`start`], [`spawn`], [`init_process`], `confine`, `small_init`, `hooks`,

@@ -33,7 +33,7 @@ use crate::world::{Reporter, What};
 
 /// How often the container is checked for changes while a keeper is connected.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// While no process in the world starts or ends, the container is inspected only this often.
+/// How often the container is inspected while no process in the world starts or ends.
 const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 /// How long a client may take to send a request or to accept a reply.
 const CLIENT_TIMEOUT: Duration = Duration::from_millis(500);
@@ -60,7 +60,7 @@ struct Connection {
     terminal: Option<usize>,
 }
 
-/// The container's last reported state, and when that state was checked.
+/// The container's last reported state, and the time at which the monitor last checked it.
 #[derive(Default)]
 struct Reported {
     mounts: FileSystems,
@@ -81,9 +81,9 @@ impl Check {
         self.at.is_none_or(|at| at.elapsed() >= age)
     }
 
-    /// Returns true, and records the time, if the check is due. Changing a container usually
-    /// involves starting a process, so checks are less frequent while the world's processes stay
-    /// the same.
+    /// Returns true, and records the time, if the check is due. Checks are less frequent while the
+    /// world's set of processes stays the same, because a change to a container usually involves
+    /// starting a process.
     fn begin(&mut self, world_pids: &[i32]) -> bool {
         let is_due = self.world_pids != world_pids || self.is_older_than(IDLE_INTERVAL);
         if is_due {
@@ -166,8 +166,8 @@ impl Monitor {
         self.report(ContainerEvent::State { state: state.word().into(), pid });
     }
 
-    /// Reports changes to the container's mounts and processes. Listing the processes costs more
-    /// than listing the mounts, so it is not repeated for every request.
+    /// Reports changes to the container's mounts and processes. The processes are not listed again
+    /// for every request, because listing them costs more than listing the mounts.
     fn inspect(&mut self, launch: &Launch) {
         if !self.reporter.is_watched() {
             return;
@@ -192,10 +192,12 @@ impl Monitor {
     fn serve_once(&mut self, launch: &Launch) -> io::Result<bool> {
         let ready = self.wait()?;
         ready.terminals.iter().for_each(|number| self.consoles.drain(*number));
-        // Do not delay console output or a new connection, which is about to send a request.
+        // Inspecting the container takes time. Postpone it if there is console output, or a new
+        // connection that is about to send a request.
         let is_quiet = ready.terminals.is_empty() && !ready.listener;
         if ready.init {
-            // The console's last output still has to reach its log.
+            // Init has ended, but keep serving until the console's remaining output has been
+            // written to the log.
             return Ok(ready.terminals.is_empty());
         }
         for index in ready.clients.into_iter().rev() {
@@ -326,7 +328,7 @@ impl Monitor {
         self.report(ContainerEvent::State { state: State::Stopped.word().into(), pid: 0 });
         let _ = launch.pidfile.as_ref().map(fs::remove_file);
         let _ = fs::remove_file(place.socket());
-        // There is no command left to which a failure could be reported.
+        // Ignore a failure of the hook, because no `lxc-*` command is left to report it to.
         let _ = hooks::run("post-stop", spec, Some(&place.config_path()), None);
         if spec.ephemeral && rootfs::destroy(place).is_ok() {
             self.report(ContainerEvent::Destroyed);

@@ -1,9 +1,9 @@
 //! A container's network: veth pairs with one end in the container and one on a bridge.
 //!
 //! Each server's bridge `lxcbr0` (10.0.3.1/24 on server1) is created on first use. There is no DHCP
-//! server. Instead, an interface without a configured address is assigned an address in its
-//! bridge's network, with the bridge as its gateway. The interface keeps that address for as long
-//! as the world runs.
+//! server. Instead, an interface without a configured address is assigned a free address in the
+//! bridge's subnet, and uses the bridge as its gateway. The interface keeps that address for as
+//! long as the world runs.
 //!
 //! See "NETWORK" in lxc.container.conf(5), and veth(4).
 
@@ -180,8 +180,9 @@ pub fn outside(spec: &Spec, holder: i32) -> Result<(), Error> {
     Ok(())
 }
 
-/// Deletes the host ends that have a configured name. The kernel deletes every pair by itself, but
-/// possibly too late for an immediate restart to reuse the name.
+/// Deletes the host ends of the veth pairs whose names are set in the config. The kernel would
+/// delete these pairs by itself, but possibly so late that an immediate restart would find the
+/// names still in use.
 pub(super) fn remove_named_links(spec: &Spec) {
     for name in veths(spec).filter_map(|(_, net)| net.pair.as_ref()) {
         let _ = Netlink::open().and_then(|netlink| netlink.delete(netlink.index(name)?));

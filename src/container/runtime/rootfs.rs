@@ -232,7 +232,8 @@ pub fn destroy(place: &ContainerDir) -> Result<(), Error> {
     Ok(())
 }
 
-/// Checks that nothing depends on the container's directory staying where it is.
+/// Checks that the container's directory can be moved or removed, that is, that nothing depends on
+/// its path.
 pub(crate) fn ensure_movable(place: &ContainerDir) -> Result<(), Error> {
     ensure_no_clones(place)?;
     helper_mounts::release(place, place.spec().ok().as_ref());

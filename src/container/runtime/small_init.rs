@@ -37,7 +37,8 @@ pub(super) fn run(command: &[String], environment: &Environment) -> Error {
 }
 
 fn supervise(command: Pid, signals: &SigSet) -> ! {
-    // Unlike sigwait(3), a signalfd keeps the signals blocked, which `lxc-stop` checks for.
+    // Use a signalfd because, unlike sigwait(3), it keeps the signals blocked while waiting.
+    // `lxc-stop` sends the halt signal only once init blocks or catches that signal.
     let Ok(signals) = SignalFd::new(signals) else { exit(1) };
     loop {
         let received = signals.read_signal().ok().flatten();

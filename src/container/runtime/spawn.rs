@@ -36,8 +36,8 @@ pub struct Running {
     pub pid: Pid,
     /// A pidfd of init.
     pub process: OwnedFd,
-    /// The holder process. Init now keeps the namespaces alive, so the monitor kills the holder
-    /// after it has answered `lxc-start`.
+    /// The holder process. It is no longer needed once init keeps the namespaces alive, so the
+    /// monitor kills the holder after replying to `lxc-start`.
     pub holder: Option<Holder>,
     /// The names of the host ends of the veth pairs.
     pub(super) links: Vec<String>,
@@ -68,9 +68,9 @@ fn pid_one(launch: &Launch, holder: &Holder, mut monitor: UnixStream) -> u8 {
     1
 }
 
-/// Runs the monitor's side of the start. PID 1 first sends its terminals and waits. Later its
-/// socket closes when it calls exec. If PID 1 fails at either point, it sends an error message
-/// instead.
+/// Runs the monitor's side of the start. PID 1 first sends its terminals and waits. Later, PID 1
+/// calls exec, which closes its end of the socket. If PID 1 fails at either point, it sends an
+/// error message instead.
 fn follow(
     launch: &Launch,
     pid: Pid,

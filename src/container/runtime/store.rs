@@ -18,8 +18,8 @@ use super::{Doing, Error, sys};
 use crate::files::{self, FileError};
 use crate::sandbox::netlink::Netlink;
 
-/// The shared config files that LXC's packages install. These copies are used even if the host has
-/// LXC, so that a world is the same on every host.
+/// The shared config files that LXC's packages install. These built-in copies are used even if the
+/// host has LXC, so that a world is the same on every host.
 static SHARED: Dir = include_dir!("$CARGO_MANIFEST_DIR/assets/rootfs/config");
 
 /// The directory of LXC's shared config files.
@@ -74,8 +74,8 @@ impl ContainerDir {
         Ok(Spec::read(&self.name, &entries(&self.config_path())?)?)
     }
 
-    /// Returns a file name that distinguishes containers of the same name in different directories
-    /// or on different servers.
+    /// Returns a unique id for the container, usable as a file name. Containers with the same name
+    /// get different ids if they are in different directories or on different servers.
     pub(crate) fn id(&self) -> String {
         let server = server_number();
         if self.lxcpath == Path::new(LXC_PATH) && server == 1 {
@@ -187,7 +187,8 @@ fn shared(path: &str) -> Option<String> {
 }
 
 /// Returns the entries for a new container, after creating the stock `default.conf` if it is
-/// missing. AppArmor keys are dropped, because every start would report them as unsupported.
+/// missing. AppArmor keys are dropped, because `lxc-start` would otherwise always report them as
+/// unsupported.
 pub(crate) fn default_config() -> Result<String, Error> {
     let path = Path::new(DEFAULT_CONFIG_PATH);
     let text = match read_text(path) {

@@ -35,8 +35,8 @@ pub fn pass_through(master: &OwnedFd, done: BorrowedFd) -> io::Result<()> {
 /// The options of a relay.
 #[derive(Default)]
 pub(crate) struct Relay {
-    /// The escape character, which is a control character. Typing it and then `q` ends the relay.
-    /// Typing it twice sends it to the container once.
+    /// The escape character, which is a control character. Typing it followed by `q` ends the
+    /// relay. Typing it twice sends one escape character to the container.
     pub escape: Option<u8>,
     /// A file that receives a copy of the output.
     pub log: Option<File>,

@@ -90,8 +90,8 @@ fn status(session: &Session, name: &str) -> Outcome {
     Ok(())
 }
 
-/// Removes from the reports the corrupt copies that self-heal has repaired since the scrub. If a
-/// brick is down, repairs cannot be confirmed, so all copies stay in the reports.
+/// Updates the reports by removing the corrupt copies that self-heal has repaired since the scrub.
+/// If a brick is down, repairs cannot be confirmed, so all copies stay in the reports.
 fn drop_healed_copies(session: &Session, volume: &Volume, reports: &mut [Report]) {
     if reports.iter().all(|report| report.scrub.corrupt.is_empty()) {
         return;

@@ -57,7 +57,8 @@ fn run(args: &Args) -> io::Result<()> {
         return Ok(());
     }
     if args.first_use && place.was_started() {
-        // If the store is damaged or from a newer release, report that error: it is more useful.
+        // If the store is damaged or from a newer release, report that instead, because it is more
+        // useful than "glusterd was stopped".
         manager::store::open(&place.state)?;
         return Err(io::Error::other(server_error("gluster-was-stopped", &place)));
     }

@@ -1,5 +1,6 @@
 //! `glusterfs`: the client process, which runs as a mount, a self-heal daemon or a rebalance
-//! worker. A mount moves to the background once it is ready. glusterd starts the other two.
+//! worker. A mount moves to the background once it is ready. The self-heal daemon and the rebalance
+//! worker are started by glusterd.
 
 use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Write};
@@ -99,8 +100,9 @@ fn source(arguments: &Arguments) -> Source {
     }
 }
 
-/// Returns the machine that this client runs on: the value of `--machine` if given, otherwise the
-/// server for a daemon and the current machine for any other client.
+/// Returns the machine that this client runs on. This is the value of `--machine` if given.
+/// Otherwise, it is the first volfile server for a self-heal daemon or rebalance worker, and the
+/// current machine for a mount.
 fn machine(arguments: &Arguments) -> String {
     let server = || arguments.servers.first().filter(|_| arguments.process_name != "fuse").cloned();
     arguments.machine.clone().or_else(server).unwrap_or_else(crate::sandbox::machines::current)

@@ -2,7 +2,7 @@
 //!
 //! For `info` and `split-brain` the command is itself a client of the bricks, like `glfsheal` in
 //! GlusterFS. It needs only the bricks and the local glusterd, not the self-heal daemon. `info why`
-//! is an addition: it also shows which bricks are out of date for each entry.
+//! does not exist in GlusterFS: it also shows which bricks are out of date for each entry.
 
 use std::collections::BTreeMap;
 
@@ -101,7 +101,8 @@ fn switch(session: &Session, name: &str, feature: &str, (key, value): (&str, &st
     }
 }
 
-/// Counts the pending entries on every brick, or on those in the replica set of `member`.
+/// Counts the pending entries on every brick. If the `member` argument names a brick, counts only
+/// on the bricks of that brick's replica set.
 fn count(session: &Session, name: &str, member: Option<&str>) -> Outcome {
     let scope = if member.is_some() { "per replica " } else { "" };
     let what = format!("Gathering count of entries to be healed {scope}on volume {name} has been");

@@ -43,8 +43,8 @@ pub(super) const TOOLS: &[(&str, super::Verb)] = &[
 const IGNORED_FLAGS: [&str; 4] = ["--nolog", "--log-level", "--log-file", "--timeout"];
 
 pub fn main(args: &[OsString]) -> ExitCode {
-    // SAFETY: this restores the default action and installs no handler. The command then exits
-    // silently when its reader goes away (`| head`).
+    // SAFETY: this restores the default action and installs no handler. With the default action,
+    // the command exits silently when its output pipe is closed (`| head`).
     unsafe { libc::signal(libc::SIGPIPE, libc::SIG_DFL) };
     let mut session = Session::new();
     let mut words = vec![];

@@ -62,7 +62,7 @@ fn check(session: &Session, volume: &str, key: &str, value: &str) -> Result<(), 
         "features.scrub" => "scrub {pause|resume}",
         "features.scrub-freq" => "scrub-frequency {hourly|daily|weekly|biweekly|monthly}",
         "features.scrub-throttle" => "scrub-throttle  {lazy|normal|aggressive}",
-        // glusterd checks this too, but not necessarily in the user's language.
+        // glusterd checks this too, but its error message might not be in the user's language.
         _ if !row.is_supported => return options::check(key, value),
         _ => return Ok(()),
     };

@@ -95,8 +95,8 @@ fn element(name: &str, reports: &[Report]) -> Node {
     node(name, head).and(tasks().map(server).collect())
 }
 
-/// Returns the reports of the servers that take part in the volume's task, and whether any is still
-/// working. `removal` selects remove-brick instead of rebalance.
+/// Returns the reports of the servers that take part in the volume's task, and whether any server
+/// is still working. If `removal` is true, the task must be a remove-brick instead of a rebalance.
 fn tasks(
     session: &Session,
     name: &str,

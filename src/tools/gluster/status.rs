@@ -196,8 +196,8 @@ impl View<'_> {
         out
     }
 
-    /// Returns the task as reported by a server that is still running it. If no server is, returns
-    /// the report with the worst outcome.
+    /// Returns the task as reported by a server that is still running it. If no server is still
+    /// running the task, returns the report with the worst outcome.
     fn task(&self) -> Option<&Task> {
         let rank = |task: &&Task| match task.progress.state {
             DefragState::InProgress => 4,

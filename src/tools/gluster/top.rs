@@ -71,12 +71,12 @@ pub fn top(session: &Session, words: &[&str]) -> Outcome {
     if let Some(only) = arguments.brick {
         let index = volume.bricks.iter().position(|brick| brick.name() == only);
         let index = index.ok_or_else(|| failed(format!("No brick {only} in volume {name}")))?;
-        // Query a volume with only this brick, so that `clear` and the speed test do not affect the
-        // other bricks.
+        // Build a volume definition that contains only this brick, so that `clear` and the speed
+        // test do not affect the other bricks.
         let mut brick = volume.bricks[index].clone();
         brick.slot = Some(volume.slot(index));
-        // Claim the newest version. Otherwise the brick would send its own definition, which would
-        // replace this one.
+        // Give this one-brick definition the highest possible version. Otherwise the brick would
+        // reply with the real volume definition, which would replace the one-brick definition.
         volume =
             Volume { bricks: vec![brick], replica: 1, arbiter: 0, version: u64::MAX, ..volume };
     }

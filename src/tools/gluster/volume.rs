@@ -22,7 +22,8 @@ const LOOPBACK: &str = "Please provide a valid hostname/ip other than localhost,
 /// names.
 const MAX_VOLUME_NAME: usize = 64;
 const MAX_BRICK_NAME: usize = 180;
-/// The highest replica count. A replica set's bricks must fit in the client's child mask.
+/// The highest replica count. The client represents the bricks of a replica set as a bit mask,
+/// which limits their number.
 const MAX_REPLICA: usize = 32;
 
 /// The arguments `[replica N [arbiter 1]] [transport tcp] BRICK… [force]`.
@@ -35,7 +36,8 @@ pub struct NewBricks {
 }
 
 impl NewBricks {
-    /// Parses the arguments. Asks for confirmation of `replica 2`, unless they end with `force`.
+    /// Parses the arguments. For `replica 2`, asks the user for confirmation unless the last
+    /// argument is `force`.
     pub fn parse(session: &Session, words: &[&str]) -> Result<Self, Failure> {
         let (mut words, force) = match words {
             [words @ .., "force"] => (words, true),

@@ -21,9 +21,9 @@ pub fn plain(status: &Value) -> String {
     fitted(status, size.and_then(Result::ok).map(|(_, rows)| rows.into()))
 }
 
-/// Formats the status as tables if they fit in `height` rows together with the next prompt. If they
-/// do not fit, the headers would scroll away, so each row labels its own values and the summary
-/// line comes last.
+/// Formats the status as tables if they fit in `height` rows together with the next prompt.
+/// Otherwise the headers would scroll away, so a different format is used: each row labels its own
+/// values, and the summary line comes last.
 fn fitted(status: &Value, height: Option<usize>) -> String {
     let [world, seed, speed] = ["world", "seed", "speed"].map(|field| word(&status[field]));
     let mut summary =

@@ -22,7 +22,8 @@ pub(super) fn list(mountpoint: Option<&str>, json: bool) -> Outcome {
     })
 }
 
-/// Checks a branch. Any running union can do this, whether or not it uses the branch.
+/// Checks a branch for inconsistencies. The check is performed by any running union mount, which
+/// need not be using that branch.
 pub(super) fn check(branch: &str) -> Outcome {
     let client = connect()?;
     let any = running(&client)?.into_iter().next();

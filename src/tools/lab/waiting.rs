@@ -10,7 +10,8 @@ use crate::sandbox::machines;
 use crate::tools::output::told;
 use crate::world::{Command, client::Client, wire};
 
-/// The delay before the explanation appears. A write in slow motion takes four seconds.
+/// The delay before the explanation appears. It must exceed the four seconds that a normal write
+/// takes in slow motion.
 const QUIET_PERIOD: Duration = Duration::from_millis(5500);
 
 /// Runs a request to a node, which is given by name or address. If the request takes a long time,

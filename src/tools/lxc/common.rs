@@ -90,7 +90,8 @@ impl Which {
     }
 }
 
-// LXC needs the config file to find a running container. Terrarium needs only the container's name.
+// The option `--rcfile` is accepted and ignored. LXC needs the config file to find a running
+// container, but Terrarium needs only the container's name.
 #[derive(clap::Args, Debug)]
 pub(super) struct UnusedRcfile {
     #[arg(short = 'f', long, hide = true)]

@@ -191,8 +191,9 @@ fn rename(
     Ok(())
 }
 
-/// Writes the config of a copy, and changes the host name inside the copy. The config is `text`
-/// with a new identity and with the root file system taken from the `root` argument.
+/// Writes the config of a copy, and changes the host name inside the copy. The config is based on
+/// `text`, but has the copy's host name and MAC addresses, and the root file system given by the
+/// `root` argument.
 pub(super) fn write_identity(
     from: &ContainerDir,
     to: &ContainerDir,

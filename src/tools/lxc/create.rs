@@ -138,7 +138,8 @@ pub(super) fn built_in(
     let bytes = rootfs::make(&recipe, directory)?;
     inform(&recipe.says);
     if distribution.name == "ubuntu" {
-        // This fails in a world that has only one user ID, where root owns everything.
+        // Ignore errors: this fails in a world that has only one user ID, where root owns
+        // everything.
         let _ = std::os::unix::fs::lchown(directory.join("home/ubuntu"), Some(1000), Some(1000));
         inform(Message::new("container-ubuntu-user"));
     }
@@ -150,7 +151,8 @@ fn from_image(place: &ContainerDir, path: &Path, tag: Option<&str>) -> Result<Ro
     let image = unpack::image(path, tag, &place.lxcpath.join(".layers"))?;
     let has_init = |layer: &PathBuf| {
         let is_there = |path: &&str| layer.join(path).symlink_metadata().is_ok();
-        // Many application images contain BusyBox's init without being meant to boot it.
+        // BusyBox's init does not count as an init, because many application images contain it but
+        // are not meant to boot it.
         let is_busybox =
             |path| layer.join(path).read_link().is_ok_and(|to| to.ends_with("busybox"));
         ["sbin/init", "usr/sbin/init"].into_iter().filter(is_there).any(|path| !is_busybox(path))
@@ -164,7 +166,8 @@ fn from_image(place: &ContainerDir, path: &Path, tag: Option<&str>) -> Result<Ro
         fs::create_dir_all(upper.join(name)).at(upper.join(name))?;
     }
     fs::write(upper.join("etc/hostname"), format!("{}\n", place.name)).at(&upper)?;
-    // An image may repeat a layer, but a union may not. Only the topmost occurrence matters.
+    // An image may list the same layer twice, but a union cannot have the same branch twice. Keep
+    // only the topmost occurrence.
     let mut lower: Vec<String> = Vec::new();
     for layer in image.layers.iter().rev().map(|layer| layer.display().to_string()) {
         lower.extend((!lower.contains(&layer)).then_some(layer));

@@ -47,7 +47,7 @@ struct Ls {
     /// List stopped containers
     #[arg(long)]
     stopped: bool,
-    // Only defined containers are ever listed.
+    // This option has no effect, because only defined containers are ever listed.
     #[arg(long, hide = true)]
     defined: bool,
     /// List the containers in these groups

@@ -54,7 +54,7 @@ struct Start {
     /// Append the console's output to this file
     #[arg(short = 'L', long, value_name = "FILE", short_alias = 'c', alias = "console")]
     console_log: Option<PathBuf>,
-    // Inherited descriptors are always closed.
+    // This option has no effect, because inherited descriptors are always closed.
     #[arg(short = 'C', long, hide = true)]
     close_all_fds: bool,
     #[command(flatten)]
@@ -167,8 +167,9 @@ pub fn begin(place: &ContainerDir, command: Vec<String>) -> ExitCode {
     run_lxc_start(place, &args.collect::<Vec<_>>())
 }
 
-/// Runs `lxc-start` as a separate process. A reopened world repeats the command line of each
-/// monitor, so that command line must be a plain `lxc-start` and not, for example, `lxc-copy`.
+/// Runs `lxc-start` as a separate process. When a world is reopened, it restarts each container by
+/// running the monitor's command line again. That command line must therefore be a plain
+/// `lxc-start` and not, for example, `lxc-copy`.
 pub(super) fn run_lxc_start(place: &ContainerDir, args: &[String]) -> ExitCode {
     let mut command = Command::new("/proc/self/exe");
     command.arg0("lxc-start").arg(format!("--name={}", place.name)).arg("-P").arg(&place.lxcpath);

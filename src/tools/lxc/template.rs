@@ -87,7 +87,7 @@ pub(super) fn source(
 fn download(place: &ContainerDir, options: &mut Options) -> Result<Source, Error> {
     let name = options.value(&["-d", "--dist"]);
     let (release, arch) = (options.value(&["-r", "--release"]), options.value(&["-a", "--arch"]));
-    // These options are about the download itself.
+    // These options only affect the download, so they are accepted and ignored.
     options.flag(&["--no-validate", "--flush-cache", "--force-cache"]);
     options.value(&["--keyserver"]);
     options.value(&["--server"]);

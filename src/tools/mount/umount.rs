@@ -42,8 +42,9 @@ pub fn main(args: &[OsString]) -> ExitCode {
             if flags == 0 {
                 server.iter().for_each(control::wait_for_end);
             } else if let Ok(keeper) = Client::connect(&wire::socket_path()) {
-                // The daemon keeps running while any process still uses the mount, so report the
-                // unmount now.
+                // After a lazy or forced unmount, the daemon keeps running as long as any process
+                // still uses the mount. Report the unmount now instead of waiting for the daemon to
+                // exit.
                 let ended = What::Process(Ended { how: "unmounted".into() });
                 keeper.report(&format!("mount:{}", target.display()), ended);
             }

@@ -3,7 +3,8 @@
 //! A world has no network and no repository. A package counts as installed only if its commands
 //! exist. On a server, the available commands are this program's own tools and the host's programs.
 //! In a container, installing a package links this program's tools and copies the host's programs.
-//! A package that neither source provides is refused with an error that names it.
+//! If neither this program nor the host provides a package, installing it fails with an error that
+//! names the package.
 
 mod installer;
 mod request;
@@ -138,7 +139,7 @@ impl Manager {
             };
             found |= print(format!("{mark}  {name:<27} {}", brief(&commands)));
         }
-        // Only a query for installed packages fails if nothing matches.
+        // Finding no match is an error only in a query for installed packages.
         found || !installed_only || self.tool.starts_with("apt")
     }
 }

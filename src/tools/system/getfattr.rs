@@ -1,8 +1,9 @@
 //! `getfattr` and `setfattr`, as in the package *attr*.
 //!
-//! A world has its own versions because the host may lack them, and because the kernel refuses
-//! `trusted.*` attributes in a user namespace. These tools store such attributes under `user.*` and
-//! show them under their original names, so commands from manuals work unchanged.
+//! Terrarium provides its own versions because the host may lack these tools, and because the
+//! kernel refuses `trusted.*` attributes in a user namespace. These tools store such attributes
+//! under `user.*` and show them under their original names, so commands from manuals work
+//! unchanged.
 //!
 //! Not supported: recursion (`-R`), restoring a dump, and base64. Binary values are shown in hex.
 
@@ -163,8 +164,9 @@ fn named(file: &OsString, key: &[u8]) -> io::Result<Pair> {
     Ok((key.to_vec(), Some(value)))
 }
 
-/// Returns the name under which an attribute is stored. `trusted.X` becomes `user.X` if it belongs
-/// to GlusterFS, because bricks use that name, and `user.trusted.X` otherwise.
+/// Returns the name under which an attribute is stored. A GlusterFS attribute `trusted.X` is stored
+/// as `user.X`, which is the name that bricks use. Any other `trusted.X` is stored as
+/// `user.trusted.X`.
 fn stored_name(key: &[u8]) -> Vec<u8> {
     match key.strip_prefix(b"trusted.") {
         Some(rest) if is_internal(key) => [b"user.", rest].concat(),

@@ -55,7 +55,8 @@ fn power_cycle(restart: bool) -> Result<(), Box<dyn std::error::Error>> {
     let keeper = Client::connect(&wire::socket_path())?;
     let killed = keeper.run("lab", Command::Kill(vec![name.clone()]));
     if is_home {
-        // The keeper refuses if no service is running on server1, which is not an error here.
+        // Ignore the result of the kill. The keeper refuses it if no service is running on server1,
+        // which is not an error here.
         warn(Message::new("power-home-server"));
     } else {
         killed?;

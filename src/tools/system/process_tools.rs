@@ -8,7 +8,8 @@ use super::wrapper::{exec_real, fail};
 use crate::sandbox::server_processes;
 
 pub(super) fn main(args: &[OsString]) -> ExitCode {
-    // An unprivileged user cannot filter /proc, but cannot signal root's processes either.
+    // Only root can filter /proc. Skipping the filter for other users is safe, because they cannot
+    // signal root's processes.
     if nix::unistd::geteuid().is_root()
         && let Err(error) = server_processes::hide_other_servers()
     {

@@ -115,8 +115,8 @@ fn shim(name: &str) -> Command {
     Command::new(Path::new(shims::BIN).join(name))
 }
 
-/// Quotes a remote path for the shell, so that only a leading `~` and, if `wildcards` is set, the
-/// wildcard characters keep their meaning.
+/// Quotes a remote path for the shell. A leading `~` keeps its special meaning, and so do wildcard
+/// characters if the `wildcards` argument is true.
 fn shell_pattern(path: &OsStr, wildcards: bool) -> OsString {
     let path = path.as_bytes();
     let path = if path == b"~" { b"." } else { path.strip_prefix(b"~/").unwrap_or(path) };

@@ -93,7 +93,8 @@ fn run(name: &str, login: bool, command: &mut Command) -> ExitCode {
         let Ok(Some(user)) = User::from_name(name) else {
             return fail(Message::new("sudo-no-user").with("user", name), 1);
         };
-        // Without subordinate IDs, only root's ID exists. Then only the environment changes.
+        // Without subordinate IDs, only root's ID exists. In that case switching the user fails,
+        // and only the environment changes.
         let _ = setgroups(&[user.gid]);
         if setgid(user.gid).and_then(|()| setuid(user.uid)).is_err() {
             warn(Message::new("sudo-same-id").with("user", name));

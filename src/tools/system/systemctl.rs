@@ -217,7 +217,7 @@ impl Unit {
         }
         let pids: Vec<Pid> = self.pids().into_iter().map(Pid::from_raw).collect();
         for pid in &pids {
-            // A paused process would not handle SIGTERM.
+            // Also send SIGCONT, because a paused process would not handle SIGTERM.
             let _ = kill(*pid, Signal::SIGTERM).and_then(|()| kill(*pid, Signal::SIGCONT));
         }
         let started = Instant::now();

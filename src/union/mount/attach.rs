@@ -36,8 +36,8 @@ pub fn open_branch(path: &str, target: Option<&Path>) -> Result<Candidate<RealBr
 }
 
 /// Returns the directories that must appear empty in a branch. These include the union's own mount
-/// point. If the branch is `/`, they also include the kernel's file systems and the other unions,
-/// which could lead back to this union.
+/// point. If the branch is `/`, they also include the mount points of the kernel's file systems and
+/// of other unions, because paths through them could lead back to this union.
 fn masked_directories(branch: &Path, target: Option<&Path>) -> Vec<PathBuf> {
     let mut masked = Vec::from_iter(target.filter(|t| t.starts_with(branch)).map(Path::to_owned));
     if branch == Path::new("/") {

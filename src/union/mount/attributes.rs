@@ -73,7 +73,7 @@ pub(super) fn absent() -> FileAttr {
     attr(0, &stat)
 }
 
-/// The process and group of an ordinary user who is writing.
+/// The process id and group id of an unprivileged writer.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Writer {
     pid: u32,

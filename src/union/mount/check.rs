@@ -1,7 +1,8 @@
 //! Checks a branch directory for problems, as AUFS's `auchk` does. It changes nothing.
 //!
-//! It finds invalid whiteouts and the files left behind when a union's process was killed. On a
-//! branch that is in use, a copy-up in progress and live pseudo-links are reported too.
+//! It finds invalid whiteouts and the files left behind when a union's process was killed. If the
+//! branch is in use, the check also reports copy-ups that are still in progress and pseudo-links
+//! that are still needed.
 
 use std::ffi::OsStr;
 use std::fs;

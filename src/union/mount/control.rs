@@ -41,8 +41,8 @@ pub enum Asked {
 /// Success, or the errno that mount(2) would return and a message.
 type Response = Result<(), (i32, String)>;
 
-/// Returns the directory for control sockets. In a world it is under `/run`. Elsewhere it is a
-/// directory that is private to the user.
+/// Returns the directory for control sockets. In a world, the directory is under `/run`. Elsewhere
+/// it is private to the user.
 pub fn directory() -> PathBuf {
     let world = Path::new("/run/terrarium/union");
     if world.parent().is_some_and(Path::is_dir)
@@ -78,7 +78,8 @@ pub fn ask(target: &Path, asked: &Asked) -> Result<(), Refused> {
 /// mounted elsewhere.
 const EXIT_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Connects to the daemon of the mount at `target`, if it is a union and its socket is visible.
+/// Connects to the daemon of the mount at `target`. Returns `None` if that mount is not a union or
+/// its socket is not visible.
 pub fn server(target: &Path) -> Option<UnixStream> {
     UnixStream::connect(socket_of(target).ok()?).ok()
 }

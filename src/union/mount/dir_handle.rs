@@ -1,14 +1,15 @@
 //! Directory handles, with a limit on the number of open descriptors.
 //!
-//! The union needs a handle on each branch for every directory that the kernel has cached, which
-//! can exceed the process's descriptor limit. A handle therefore stores its *location* (parent
-//! handle and name) and its *key* (device and inode number), and opens the directory on demand. At
-//! most [`limit`] directories stay open; a clock algorithm closes those not recently used.
+//! For every directory that the kernel has cached, the union needs one handle per branch. The
+//! number of handles can exceed the process's descriptor limit. A handle therefore stores its
+//! *location* (parent handle and name) and its *key* (device and inode number), and opens the
+//! directory on demand. At most [`limit`] directories stay open; a clock algorithm closes those not
+//! recently used.
 //!
 //! When the union renames a directory, it updates the location ([`Held::moved`]). Before the union
 //! removes a directory, it pins the descriptor ([`Held::keep`]). A directory that was renamed
-//! directly in the branch is no longer at its location, so it gives `ESTALE` and is looked up
-//! again.
+//! directly in the branch is no longer at its location, so opening its handle fails with `ESTALE`
+//! and the directory is looked up again.
 
 use parking_lot::Mutex;
 use std::collections::VecDeque;
@@ -123,7 +124,7 @@ impl Held {
     }
 
     /// Closes the descriptor unless it is pinned or was recently used. Returns true if the handle
-    /// can leave the queue.
+    /// can be removed from the pool's queue of open handles.
     fn rest(&self) -> bool {
         if self.used.swap(false, Relaxed) || self.pinned.load(Relaxed) {
             return false;
@@ -160,7 +161,7 @@ struct Pool {
     queue: Mutex<VecDeque<Weak<Held>>>,
 }
 
-/// Descriptors left for files, devices, and directories that are being read.
+/// The number of descriptors reserved for files, devices, and directories that are being read.
 const OTHERS: usize = 512;
 
 /// Returns the maximum number of open directories: about three quarters of the descriptor limit.

@@ -111,8 +111,9 @@ impl Watcher {
 /// After a batch larger than this many bytes, the thread pauses so that more events accumulate.
 const LARGE_BATCH: usize = 4096;
 
-/// Raises this thread's scheduling priority, because its work is short and any delay leaves stale
-/// data. Root gets a real-time class, and other users get a short time slice.
+/// Raises this thread's scheduling priority, because its work is short and the kernel serves stale
+/// data for as long as that work is delayed. Root gets a real-time class, and other users get a
+/// short time slice.
 fn raise_priority() {
     let parameter = libc::sched_param { sched_priority: 1 };
     // SAFETY: the parameter outlives the call; 0 is the calling thread.
@@ -137,8 +138,9 @@ fn u32_at(bytes: &[u8], at: usize) -> u32 {
     bytes.get(at..at + 4).map_or(0, |b| u32::from_ne_bytes(b.try_into().unwrap_or_default()))
 }
 
-/// Returns the directory that may have to be merged again after an event. That is the case if the
-/// directory itself, its whiteout or its opaque marker was created or removed.
+/// Returns the directory that may have to be merged again after an event. A directory must be
+/// merged again if the event created or removed the directory itself, its whiteout or its opaque
+/// marker.
 fn regrouped(node: &Arc<Node<RealBranch>>, name: &OsStr, mask: u64) -> Option<Named> {
     if mask & NAMES == 0 {
         return None;
@@ -220,7 +222,8 @@ fn changed(
     if kernel.can_expire() || !is_known {
         kernel.expire(node.ino, name);
     } else if mask & NAMES != 0 {
-        // The name may still refer to the same node, and something may be mounted on it.
+        // Expire the name instead of evicting it: it may still refer to the same node, and eviction
+        // would detach anything that is mounted on it.
         expire::names(&shared.union, kernel, &[(node.clone(), name.to_owned())]);
     }
     if mask & NAMES != 0 {

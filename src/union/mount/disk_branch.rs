@@ -209,7 +209,8 @@ impl Branch for RealBranch {
         let rename = |flags| renameat2(&from, name, &to, new, flags);
         match replace {
             Replace::Yes => rename(RenameFlags::empty()),
-            // Some FUSE file systems have no rename flags. The caller has checked the name.
+            // Some FUSE file systems do not support rename flags. A plain rename is then enough,
+            // because the caller has checked that the new name is free.
             Replace::No => match rename(RenameFlags::RENAME_NOREPLACE) {
                 Err(Errno::EINVAL) => rename(RenameFlags::empty()),
                 renamed => renamed,
@@ -334,7 +335,8 @@ fn chmod(at: At<'_, RealBranch>, mode: u32) -> Result<()> {
             }
         };
         match Errno::result(name.with_nix_path(call)?) {
-            // Callers never change the mode of a symbolic link.
+            // Following a symbolic link is not a risk here, because callers never change a link's
+            // mode.
             Err(Errno::ENOSYS) => fchmodat(dir, name, bits, FchmodatFlags::FollowSymlink),
             done => done.map(drop),
         }

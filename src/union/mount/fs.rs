@@ -1,14 +1,16 @@
 //! Translates FUSE requests into union operations, and decides what the kernel may cache. File
 //! content is handled in `read_write`, and directories in `listing`.
 //!
-//! **Opens stay in the kernel.** The daemon answers the first `open` and `opendir` with `ENOSYS`,
-//! which makes the kernel stop sending them. It does this if the kernel supports it, the first
-//! branch is writable, and no option requires the daemon to see opens. After that an open costs
-//! nothing, and reading a cached file needs no request. The union needs no file handles: it finds a
-//! file by its inode number, and keeps an unlinked file until the kernel forgets it.
+//! **The kernel handles opens by itself.** The daemon answers the first `open` and `opendir` with
+//! `ENOSYS`, which makes the kernel stop sending them. The daemon does this if the kernel supports
+//! that reply, the first branch is writable, and no option requires the daemon to see opens. After
+//! that an open costs nothing, and reading a cached file needs no request. The union needs no file
+//! handles: it finds a file by its inode number, and keeps an unlinked file until the kernel
+//! forgets it.
 //!
 //! **Cache timeouts.** With `udba=none` and `udba=notify`, the kernel caches names, missing names
-//! and attributes for an hour, and the watcher invalidates them. With `udba=reval` it caches none.
+//! and attributes for an hour, and the watcher invalidates them. With `udba=reval`, the kernel
+//! caches none of them.
 
 use std::ffi::OsStr;
 use std::os::fd::{AsRawFd, OwnedFd};
@@ -140,7 +142,7 @@ impl UnionFs {
         {
             return reply.opened_passthrough(PASSED, FopenFlags::FOPEN_NOFLUSH, &id);
         }
-        // An earlier passthrough write would have left the cached pages stale.
+        // If the file was written with passthrough earlier, its cached pages are stale.
         let may_be_stale = passthrough.is_some() && node.state.read().top.writable();
         let mut flags = FopenFlags::FOPEN_NOFLUSH;
         flags.set(FopenFlags::FOPEN_KEEP_CACHE, !may_be_stale && !self.shared.looks_again());
@@ -183,7 +185,8 @@ impl Filesystem for UnionFs {
                 InitFlags::FUSE_EXPLICIT_INVAL_DATA
             },
         ];
-        // READDIRPLUS would overwrite the cached attributes of an `rr` branch.
+        // Do not request READDIRPLUS if there is an `rr` branch, because its replies would
+        // overwrite the attributes that the kernel has cached for that branch's files.
         if self.union().members().iter().all(|member| !member.never_changes()) {
             wanted.extend([InitFlags::FUSE_DO_READDIRPLUS, InitFlags::FUSE_READDIRPLUS_AUTO]);
         }
@@ -229,8 +232,9 @@ impl Filesystem for UnionFs {
             Ok(found)
         });
         match looked {
-            // A kernel that cannot expire names would have to evict a negative entry, even one that
-            // has since become a mount point. Do not let it cache the entry.
+            // Do not let the kernel cache this negative entry. A kernel that cannot expire names
+            // would later have to evict the entry, even if the name had become a mount point by
+            // then.
             Err(Errno::ENOENT) if !self.kernel.can_expire() => reply.error(FuseErrno::ENOENT),
             Err(Errno::ENOENT) => match self.shared.absent_ttl(parent.0, name) {
                 Duration::ZERO => reply.error(FuseErrno::ENOENT),
@@ -465,7 +469,8 @@ impl Filesystem for UnionFs {
     ) {
         let strip =
             write_flags.contains(WriteFlags::FUSE_WRITE_KILL_SUIDGID).then(|| Writer::of(req));
-        // The kernel writes back a mapped page through any open handle, so ignore the handle.
+        // The kernel may use any open handle to write back a mapped page, so ignore the handle in
+        // that case.
         let fh =
             if write_flags.contains(WriteFlags::FUSE_WRITE_CACHE) { FileHandle(0) } else { fh };
         self.write_content(ino, Write { fh, data, offset, strip }, reply);

@@ -6,14 +6,15 @@
 //! mappings still use the page cache. If the kernel may have cached pages of such a file
 //! ([`Node::paged`]), a write is answered only after the changed pages have been invalidated.
 //!
-//! **Opens.** The kernel learns at the first `open` that opens need no request, and reports every
-//! close until then. The mounting process therefore opens a fake file ([`learn`]), which
-//! [`super::fs`] serves for this purpose.
+//! **Opens.** The reply to the first `open` informs the kernel that it need not send opens to the
+//! daemon. Until then, the kernel sends a request for every close. The mounting process therefore
+//! opens a fake file ([`learn`]), which [`super::fs`] serves for this purpose.
 //!
 //! **Listings.** A read invalidates the cached access time, so the next `stat` of that object sends
-//! a request to the daemon. When this has happened to many entries of a directory, its cached
-//! listing is invalidated. The next reader then gets a few hundred entries with their attributes
-//! per request. The same is done when listed names are being looked up one by one.
+//! a request to the daemon. When this has happened to many entries of a directory, the daemon
+//! invalidates the directory's cached listing. The next reader then gets a few hundred entries with
+//! their attributes per request. The daemon also invalidates the listing when the kernel looks up
+//! many listed names one by one.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -65,7 +66,8 @@ impl Corrections {
         Self { jobs }
     }
 
-    /// Records that an entry of this directory was, or will be, requested on its own.
+    /// Records that the kernel has requested, or will request, a single entry of this directory
+    /// instead of reading the listing.
     pub fn singly(&self, dir: &Node<RealBranch>) {
         let listed = || dir.listing.lock().is_some();
         if dir.singly.fetch_add(1, Relaxed) + 1 == SINGLY && listed() {
@@ -107,8 +109,9 @@ impl Corrections {
     }
 }
 
-/// Records that the kernel will cache pages of the file, unless the request is direct I/O. Call it
-/// before reading or writing. A direct read is recognised by its lock owner.
+/// Records that the kernel will cache pages of the file, unless the request is direct I/O. Call
+/// this function before reading or writing. A read is direct I/O only if its request includes a
+/// lock owner.
 pub fn note_pages(
     node: &Node<RealBranch>,
     handle: FileHandle,

@@ -2,8 +2,8 @@
 //!
 //! A branch shows the file systems that are mounted inside it. That is harmful for some directories
 //! of a large branch such as `/`: the union's own mount point would make the daemon send requests
-//! to itself, and another branch would appear under two paths. Each of these is replaced with an
-//! empty directory, which is what AUFS shows for a mount point.
+//! to itself, and another branch would appear under two paths. Each such directory is replaced with
+//! an empty one. AUFS also shows a mount point inside a branch as an empty directory.
 
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, DirBuilder, File, Permissions};

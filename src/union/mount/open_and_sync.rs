@@ -8,8 +8,9 @@ use crate::sys;
 use crate::union::Node;
 use crate::union::branch::{Errno, Kind, Result};
 
-/// Checks that an object may be opened with these flags. Writing needs a writable branch at or
-/// above it. If its branch has `+coo_reg`, `+coo_all` or `+moo`, the object is copied up now.
+/// Checks that an object may be opened with these flags. Opening for writing needs a writable
+/// branch at or above the object's branch. If the object's branch has `+coo_reg`, `+coo_all` or
+/// `+moo`, the object is copied up now.
 pub fn may_open(union: &RealUnion, node: &Arc<Node<RealBranch>>, flags: i32) -> Result<()> {
     let top = node.state.read().top.clone();
     let write = flags & libc::O_ACCMODE != libc::O_RDONLY;

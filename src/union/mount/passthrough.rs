@@ -1,7 +1,8 @@
 //! The `passthrough` option: the kernel reads and writes branch files without the daemon.
 //!
 //! This uses `FUSE_PASSTHROUGH` (Linux 6.9) and requires root privileges on the host. Reads and
-//! writes are as fast as on the branch, but every open becomes a request, so it is not the default.
+//! writes are as fast as on the branch, but every open becomes a request, so passthrough is not the
+//! default.
 //!
 //! **Which files.** Passthrough applies only to files that will not be copied up while they are
 //! open: those on a writable branch, and all files of a union without a writable branch. Set-id
@@ -12,8 +13,9 @@
 //! open uses the same mode as the existing opens.
 //!
 //! **While a file is open,** its branch cannot be removed or change its permission, and a rename or
-//! link to another branch fails with `EXDEV`. The watcher ignores writes to the file. They appear
-//! to come from another process, but they went through the union and so are not direct changes.
+//! link to another branch fails with `EXDEV`. The watcher ignores writes to the file. These writes
+//! appear to come from another process, but they went through the union and so are not direct
+//! changes.
 
 use std::collections::HashMap;
 use std::io;

@@ -1,8 +1,9 @@
 //! File content: read, write and `copy_file_range`.
 //!
 //! A request that must first copy up a large file continues on a new thread, so that it does not
-//! block others. A write by an ordinary user clears the set-id bits. The kernel leaves that to the
-//! daemon but caches the mode, so the file's cached attributes are invalidated before the reply.
+//! block others. A write by an ordinary user clears the set-id bits. The kernel expects the daemon
+//! to clear them, but keeps the old mode in its cache, so the file's cached attributes are
+//! invalidated before the reply.
 
 use std::cell::RefCell;
 use std::sync::Arc;

@@ -16,8 +16,9 @@ use crate::union::inode::Member;
 use crate::union::options::{self, Access, CopyOnOpen, DIRECT_CREATE, Opt, PASSTHROUGH};
 use crate::world::event::Recipe;
 
-/// Applies options from left to right. Those before an error stay in effect. Relative paths are
-/// resolved against `cwd`. Unknown options are skipped, because `mount.aufs` has checked them.
+/// Applies options from left to right. If one option fails, the earlier ones stay in effect.
+/// Relative paths are resolved against `cwd`. Unknown options are skipped, because `mount.aufs` has
+/// checked them.
 ///
 /// # Errors
 /// An invalid option, or `EBUSY` for a branch that is in use.
@@ -105,8 +106,9 @@ fn check(opt: &Opt, shared: &Shared, open: &Opener<'_, RealBranch>) -> Result<()
     }
 }
 
-/// Returns the command that recreates the union as it is after a remount with these options. The
-/// kernel's flags come only from the latest option list.
+/// Returns the mount command that would recreate the union in its state after a remount with the
+/// options in `list`. The kernel's mount flags are taken only from `list`, not from earlier option
+/// lists.
 pub fn recipe(list: &str, shared: &Shared, target: &Path) -> Recipe {
     let branches = shared
         .union

@@ -39,7 +39,8 @@ pub struct Request {
     pub options: Options,
 }
 
-/// The core's host: a clock and the connection to the keeper.
+/// The `Host` that the union core uses in a real mount: a clock and the connection to the keeper
+/// (the world's supervisor process).
 struct MountHost {
     start: Instant,
     reporter: Reporter,
@@ -207,9 +208,9 @@ fn prepare(request: Request, target: &Path) -> Result<Ready, Refused> {
     Ok(Ready { session, shared, reporter, kernel, closer, at })
 }
 
-/// Uses several threads per CPU, because a thread that has slept longer is more likely to wake on
-/// an idle CPU. On two CPUs, reading many small files took 25% less time with eight threads than
-/// with two.
+/// Returns a session configuration with several threads per CPU. With more threads, each one sleeps
+/// longer between requests and is more likely to wake on an idle CPU. On two CPUs, reading many
+/// small files took 25% less time with eight threads than with two.
 fn session_config() -> fuser::Config {
     let processors = std::thread::available_parallelism().map_or(2, usize::from);
     let mut config = fuser::Config::default();

@@ -29,9 +29,10 @@ pub struct Shared {
     pub no_opendir: bool,
     /// The cache timeout for names and attributes, in milliseconds.
     pub ttl: AtomicU64,
-    /// The negative entries that the kernel has cached, as directory and name. They have no nodes.
+    /// The negative entries that the kernel has cached, each as its directory's inode number and
+    /// its name. They are recorded here because they have no nodes.
     pub absent: Mutex<HashSet<(u64, OsString)>>,
-    /// Watches directories before the kernel caches anything in them.
+    /// The watcher, which must watch a directory before the kernel caches anything in it.
     pub watcher: Option<Watcher>,
     /// The open files, if the union was mounted with `passthrough`.
     pub(super) passthrough: Option<Passthrough>,
@@ -125,8 +126,8 @@ impl Shared {
     }
 
     /// Returns the cache timeout for a name, which is at most `ttl`. With `noplink`, the copy-up of
-    /// a hard-linked file uses the name that was looked up last, so the names of such a file must
-    /// not be cached.
+    /// a hard-linked file copies the name that was looked up last. The daemon must therefore see
+    /// every lookup, so the names of such a file are not cached.
     pub(super) fn name_ttl(&self, node: &Node<RealBranch>, stat: &Stat, ttl: Duration) -> Duration {
         let top = node.state.read().top.clone();
         if self.union.splits_on_copy_up(&top, stat) { Duration::ZERO } else { ttl }

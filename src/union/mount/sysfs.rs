@@ -15,7 +15,8 @@ use super::disk_branch::RealUnion;
 
 const ROOT: &str = "/run/terrarium/aufs";
 
-/// Returns this daemon's directory. The id is its process id, so that stale entries can be found.
+/// Returns this daemon's `si_ID` directory. The ID is the daemon's process id, so that directories
+/// left by dead daemons can be recognised.
 fn directory() -> PathBuf {
     Path::new(ROOT).join(format!("si_{:016x}", std::process::id()))
 }
@@ -35,7 +36,7 @@ pub(super) fn withdraw() {
 fn write(union: &RealUnion) -> io::Result<()> {
     let dir = directory();
     fs::create_dir_all(&dir)?;
-    // The daemon's umask is 0.
+    // Set the mode explicitly, because the daemon's umask is 0.
     fs::set_permissions(&dir, Permissions::from_mode(0o755))?;
     let mut files = vec![("xi_path".to_owned(), String::new())];
     for (index, member) in union.members().iter().enumerate() {

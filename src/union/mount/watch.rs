@@ -6,9 +6,9 @@
 //! `rr` branches are declared immutable and are not watched.
 //!
 //! **Staleness.** A direct change is visible once its event has been handled: after tens of
-//! microseconds on an idle machine, and up to [`REST`] later while the union itself is writing.
-//! After a direct change, the kernel caches nothing new for [`WARY`], so a user who is editing the
-//! branches by hand sees each step immediately.
+//! microseconds on an idle machine, or after a further delay of up to [`REST`] while the union
+//! itself is writing. After a direct change, the kernel caches nothing new for the duration
+//! [`WARY`], so a user who is editing the branches by hand sees each step immediately.
 //!
 //! Where fanotify is not available (Linux before 5.13, or a file system without file handles), the
 //! union revalidates on every access.
@@ -66,12 +66,12 @@ pub(super) struct Inner {
     pub group: OwnedFd,
     pub dirs: Mutex<HashMap<Handle, Weak<Node<RealBranch>>>>,
     fsids: Mutex<HashMap<u64, [u8; 8]>>,
-    /// A directory could not be watched, so nothing may be cached any longer.
+    /// True if a directory could not be watched, in which case nothing may be cached any longer.
     blind: AtomicBool,
     pub off: AtomicBool,
     start: Instant,
-    /// The time of the last direct change, as one plus the milliseconds since `start`. 0 means that
-    /// there has been no direct change.
+    /// The time of the last direct change, in milliseconds since `start`, plus one. The value 0
+    /// means that there has been no direct change.
     pub last_direct_change: AtomicU64,
 }
 
@@ -164,8 +164,8 @@ impl Watcher {
         }
     }
 
-    /// Watches one file in a directory whose names are watched. Returns false if the file is gone
-    /// or not readable.
+    /// Watches the content and attributes of one file, in a directory that is watched only for
+    /// changes to its list of names. Returns false if the file is gone or not readable.
     pub fn watch_file(&self, place: &BranchDir<RealBranch>, name: &OsStr) -> bool {
         if self.0.off.load(Relaxed) || !is_watched(place) {
             return true;

@@ -15,7 +15,7 @@ use crate::volume::xattr;
 pub(super) struct Config {
     pub volume: Volume,
     pub settings: Settings,
-    /// The client names of the bricks in this brick's replica set.
+    /// The AFR client names (such as `gv0-client-2`) of the bricks in this brick's replica set.
     replica_set: Vec<String>,
     /// The addresses of the servers that have a brick of the volume.
     servers: Vec<String>,
@@ -56,13 +56,15 @@ impl Brick {
             client.refused = !config.admits(client);
         }
         state.config = Some(config);
-        // A lease holder may answer from its cache and so miss the new definition.
+        // Recall all leases, because a lease holder may serve requests from its cache and so never
+        // contact the brick to learn the new definition.
         state.recall_leases(None);
         drop(state);
         removed.iter().try_for_each(|name| self.store.forgive(name)).and(configured)
     }
 
-    /// Returns one of the volume's durations, or `None` if it is zero or there is no definition.
+    /// Returns the duration option that the function `of` selects. Returns `None` if the duration
+    /// is zero or the brick has no volume definition.
     pub(super) fn interval(&self, of: fn(&Settings) -> Duration) -> Option<Duration> {
         let interval = self.state.lock().config.as_ref().map(|config| of(&config.settings));
         interval.filter(|interval| !interval.is_zero())
@@ -78,7 +80,7 @@ impl State {
         if client.refused {
             return Err(Errno::ENOTCONN);
         }
-        // A mount must still be able to repair layouts and finish migrations.
+        // Even on a read-only volume, a mount must be able to repair layouts and finish migrations.
         let is_internal = match fop {
             Fop::Setxattr { key, .. } => xattr::is_internal(key),
             other => matches!(other, Fop::Mark { .. } | Fop::Discard { .. }),

@@ -1,10 +1,11 @@
 //! Leases, which let a mount cache and take locks without waiting.
 //!
 //! A brick grants its lease to a mount that is the only user of the volume, as long as no file on
-//! the brick blames a replica. The mount renews the lease with every ping. The brick recalls the
-//! lease before it admits a second user or gives any other client a lock. It then waits until the
-//! holder returns the lease, disconnects or lets the lease expire. A cache under a lease is
-//! therefore never stale, even if its mount is cut off and misses the recall.
+//! the brick has pending counters that blame another replica. The mount renews the lease with every
+//! ping. The brick recalls the lease before it admits a second user or gives any other client a
+//! lock. The brick then waits until the holder returns the lease, disconnects or lets the lease
+//! expire. A cache under a lease is therefore never stale, even if the mount is cut off from the
+//! brick and misses the recall.
 
 use std::time::{Duration, Instant};
 
@@ -51,8 +52,8 @@ impl State {
         if holds { Ok(Reply::Done) } else { Err(Errno::EAGAIN) }
     }
 
-    /// Recalls all leases except those of the client that owns the session `requester`. Returns
-    /// true if any recalled lease has not ended yet.
+    /// Recalls the leases of all clients other than the one that owns the session `requester`.
+    /// Returns true if any recalled lease has not ended yet.
     pub(super) fn recall_leases(&mut self, requester: Option<Session>) -> bool {
         let own = requester.and_then(|session| self.client_id(session));
         let mut outstanding = false;
@@ -78,8 +79,8 @@ impl State {
 }
 
 impl Brick {
-    /// Ends the recalled leases that have expired by `now`. Returns true if any are left, in which
-    /// case the caller must call this method again later.
+    /// Ends the recalled leases that have expired by `now`. Returns true if any recalled leases
+    /// remain, in which case the caller must call this method again later.
     pub(super) fn expire_leases(&self, now: Instant) -> bool {
         let mut state = self.state.lock();
         let mut outstanding = false;

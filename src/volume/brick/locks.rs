@@ -91,7 +91,8 @@ impl<W> Locks<W> {
         })
     }
 
-    /// Returns every lock, with true if it is held and false if it is being waited for.
+    /// Returns every lock with a flag that is true if the lock is held, and false if a session is
+    /// waiting for it.
     pub(super) fn all(&self) -> impl Iterator<Item = (&Lock, bool)> {
         self.queues.values().flat_map(|queue| {
             let held = queue.held.iter().map(|(lock, _)| (lock, true));

@@ -1,7 +1,7 @@
 //! # The brick, which serves one directory
 //!
 //! A brick runs each client's requests in order on plain files ([`posix`]). It never talks to other
-//! bricks. On top of the file system it provides what clients need to coordinate: locks
+//! bricks. On top of the file system, the brick provides what clients need to coordinate: locks
 //! ([`locks`]), leases, and pending counters with their indices.
 //!
 //! [`Brick`] has no sockets: it takes requests and sends messages to each session's [`Outbox`].
@@ -167,8 +167,8 @@ impl Brick {
         drop(state);
         if let Some((version, json)) = definition {
             outbox.send(&ToClient::Definition(json), &[]);
-            // Record the version only after sending, so that another thread's answer cannot
-            // overtake the definition.
+            // Record the client's new version only after the definition has been sent. Otherwise
+            // another thread could send its answer before the definition.
             if let Some(client) = self.state.lock().sessions.get_mut(&session) {
                 client.version = client.version.max(Some(version));
             }

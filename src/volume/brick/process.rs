@@ -1,4 +1,5 @@
-//! Runs a brick as a process: listens, registers with the keeper and follows its definition file.
+//! Runs a brick as a process: listens, registers with the keeper and reloads the volume's
+//! definition file when that file changes.
 
 use std::io;
 use std::net::{SocketAddr, TcpListener};

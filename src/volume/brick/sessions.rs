@@ -1,8 +1,8 @@
 //! Tracks the connected clients and the files that they have open.
 //!
-//! A client's internal locks are released as soon as its connection ends, because other clients
-//! are waiting for them. Its applications' locks and unlinked open files are kept for a grace
-//! period, because the client may only be reconnecting by another route.
+//! A client's internal locks are released as soon as its connection ends, because other clients are
+//! waiting for them. The client's application locks (fcntl and flock) and its unlinked open files
+//! are kept for a grace period, because the client may only be reconnecting by another route.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -112,9 +112,10 @@ impl Brick {
         self.state.lock().other_mounts(session).next().is_some()
     }
 
-    /// Notifies the other mounts that a file has lost its last name. The file is kept until each of
-    /// them has closed it. `keep` is true if the calling client has the file open, and `kept` is
-    /// true if the store has kept the file.
+    /// Notifies the other mounts that a file has lost its last name. The brick keeps the file until
+    /// each of those mounts has closed it. The `keep` argument is true if the calling client has
+    /// the file open. The `kept` argument is true if the store has preserved the file's data
+    /// instead of deleting it.
     pub(super) fn removed(&self, session: Session, gone: Option<Gfid>, (keep, kept): (bool, bool)) {
         let Some(gfid) = gone.filter(|_| kept) else { return };
         let mut state = self.state.lock();
@@ -181,7 +182,8 @@ impl Client {
         self.process() == "fuse"
     }
 
-    /// Returns true if the client changes or moves files. A healer only makes replicas equal.
+    /// Returns true if the client changes or moves files. This is false for a healer, which only
+    /// makes the replicas equal.
     pub(super) fn uses_files(&self) -> bool {
         matches!(self.process(), "fuse" | "rebalance")
     }

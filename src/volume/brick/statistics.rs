@@ -8,7 +8,8 @@ use crate::volume::rpc::admin::{FopLatency, Metric, Period, Profile};
 use crate::volume::rpc::{Access, Fop, Reply};
 use crate::volume::xattr::Time;
 
-/// The maximum number of files ranked per metric. Beyond that, the lower half is dropped.
+/// The maximum number of files ranked per metric. When it is exceeded, the lower-ranked half of the
+/// files is dropped.
 const MAX_FILES: usize = 10_000;
 
 /// What must be remembered about a fop while it runs.

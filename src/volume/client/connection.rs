@@ -2,8 +2,8 @@
 //!
 //! One thread connects and reads the brick's messages. After a disconnection it retries with a
 //! delay that grows from 100 ms to [`RETRY`]. [`Connection::kick`] retries at once and resets the
-//! delay, because a brick that is being started may not be listening yet. Callers write to the
-//! socket themselves.
+//! delay, because a brick that is being started may not be listening yet. Requests are written to
+//! the socket by the threads that make them.
 
 mod net;
 
@@ -33,15 +33,15 @@ use crate::world::wire::{Dial, write_frame};
 pub const RETRY: Duration = Duration::from_millis(500);
 /// The first delay between two connection attempts.
 const SOON: Duration = Duration::from_millis(100);
-/// When the route changes, the time allowed for requests to finish. Reconnecting is then allowed
-/// the same time again.
+/// The time allowed for pending requests to finish when the route changes. The reconnection that
+/// follows has a separate timeout of the same length.
 pub const REROUTE: Duration = Duration::from_secs(2);
 /// The time allowed for connecting and for the handshake.
 const PATIENCE: Duration = Duration::from_secs(6);
 /// How long a deferred message waits to be sent together with a request.
 const DEFERRAL: Duration = Duration::from_millis(3);
 
-/// Sends connections to a thread that flushes their deferred messages after [`DEFERRAL`].
+/// A queue to the thread that flushes a connection's deferred messages after [`DEFERRAL`].
 static FLUSHER: LazyLock<Queue<Weak<Connection>>> = LazyLock::new(|| {
     let (queue, queued) = channel::<Weak<Connection>>();
     let flush = move || {
@@ -117,7 +117,7 @@ impl Gather {
 struct Link {
     stream: TcpStream,
     epoch: u64,
-    /// Encoded messages that go out before the next one.
+    /// Encoded messages that were deferred. They are sent just before the next message.
     deferred: Vec<u8>,
 }
 
@@ -151,7 +151,7 @@ pub struct Connection {
     lease: Mutex<Lease>,
     /// The id of the latest ping, and the ticket for the lease request that the ping carries.
     ping: Mutex<Option<(u64, Ticket)>>,
-    /// Held for reading while a request that relies on the lease is being sent.
+    /// Read-locked while a request that relies on the lease is being sent.
     lease_users: RwLock<()>,
     is_flush_scheduled: AtomicBool,
     /// True if the brick's `auth.*` options refused the last handshake.
@@ -281,7 +281,8 @@ impl Connection {
         }
     }
 
-    /// Removes the link once no request is pending, or at the deadline.
+    /// Waits until no request is pending or the deadline has passed, and then removes and returns
+    /// the link.
     fn drained(&self, until: Instant) -> Option<Link> {
         loop {
             let mut link = self.link.lock();
@@ -298,7 +299,8 @@ impl Connection {
     /// Performs the handshake, then reads messages until the connection ends.
     fn converse(&self, stream: TcpStream) -> io::Result<()> {
         stream.set_nodelay(true)?;
-        // A thread that is blocked writing to a stopped brick may hold locks that others need.
+        // Limit how long a write may block, because a thread that is blocked writing to a stopped
+        // brick may hold locks that other threads need.
         stream
             .set_write_timeout(Some(Duration::from_millis(self.patience.load(Relaxed).max(1))))?;
         let mut writer = stream.try_clone()?;
@@ -315,7 +317,7 @@ impl Connection {
             &Request { id: 1, fops },
             &[],
         )?;
-        // A cut link or a stopped brick never answers.
+        // Set a timeout, because no answer arrives if the link is cut or the brick is stopped.
         stream.set_read_timeout(Some(PATIENCE))?;
         let mut inbox = BufReader::with_capacity(1 << 17, stream);
         let mut early = Vec::new();
@@ -390,7 +392,8 @@ impl Connection {
             this.post(0, vec![Fop::ReturnLease]);
             this.lease.lock().returned();
         };
-        // This can block on a stopped brick. Without a thread, the lease expires instead.
+        // Return the lease on a separate thread, because writing to a stopped brick can block. If
+        // the thread cannot be started, the lease expires instead.
         let _ = std::thread::Builder::new().name("lease".into()).spawn(give_back);
     }
 
@@ -422,7 +425,8 @@ impl Connection {
         }
     }
 
-    /// Returns the number of the current connection, counted from 1, or 0 if the brick is down.
+    /// Returns the connection's epoch, a number that starts at 1 and increases with each
+    /// reconnection. Returns 0 if the brick is down.
     pub fn epoch(&self) -> u64 {
         self.epoch.load(Relaxed)
     }
@@ -443,7 +447,8 @@ impl Connection {
     }
 
     /// Sends fops. The answer is stored at index `place` of `gather`. If `epoch` is not 0, the call
-    /// fails unless `epoch` is the connection's current number.
+    /// fails unless `epoch` is the connection's current epoch, that is, unless there has been no
+    /// reconnection since.
     pub fn send(
         &self,
         epoch: u64,
@@ -527,11 +532,12 @@ impl Connection {
             self.pending.lock().insert(id, (gather.clone(), place));
         }
         if fops.iter().any(|fop| matches!(fop, Fop::Xattrop(op) if op.accuses())) {
-            // The brick will recall the lease, but the recall may arrive after the answer.
+            // Stop using the lease now. This request makes the brick recall the lease, but the
+            // recall may arrive after the answer.
             self.lease.lock().abandon();
         }
-        // Name a compound request after its last change, or after its first fop if it has no
-        // change.
+        // Label a request that has several fops with the name of its last modifying fop. If no fop
+        // modifies anything, use the name of the first.
         let kind = fops
             .iter()
             .rev()

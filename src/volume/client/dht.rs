@@ -50,8 +50,8 @@ impl Graph {
     }
 
     /// Returns how many times a search must visit all replica sets before it may report that
-    /// nothing was found. A single pass can miss a file that is moving to a replica set already
-    /// visited.
+    /// nothing was found. A single pass can miss a file that is being migrated to a replica set
+    /// that the pass has already visited.
     fn sweeps(&self) -> usize {
         if self.sets.len() == 1 || self.lease().is_some() { 1 } else { 2 }
     }
@@ -63,7 +63,7 @@ pub struct Files {
     known: Mutex<Known>,
 }
 
-/// Cached file locations and layouts. They are valid for one graph and one lease state.
+/// Cached file locations and layouts. They become invalid when the graph or the lease changes.
 #[derive(Default)]
 struct Known {
     /// The graph's address and the lease.
@@ -103,8 +103,8 @@ impl Files {
         std::ptr::eq(graph, &**self.graph.read())
     }
 
-    /// Runs an operation. Repeats it after ESTALE, which means that nothing was changed, and after
-    /// ENOENT if the volume has changed meanwhile.
+    /// Runs an operation, and retries it in two cases: after ESTALE, which means that nothing was
+    /// changed, and after ENOENT if the volume definition has changed meanwhile.
     fn retrying<T>(&self, act: impl Fn(&Graph) -> Result<T, i32>) -> Result<T, i32> {
         for _ in 1..ATTEMPTS {
             let graph = self.graph();

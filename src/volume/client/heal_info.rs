@@ -206,8 +206,9 @@ fn choice(volume: &Volume, set: &Set, how: &Resolution) -> Result<Choice, String
     })
 }
 
-/// Returns the replica set and gfid of the file at `path`, which may also be `<gfid:UUID>`. Any
-/// replica may resolve a name, because no replica is trusted in a split-brain.
+/// Returns the replica set and gfid of the file at `path`, which may also be `<gfid:UUID>`. Each
+/// path component is taken from any replica that has it, because a split-brain has no good replica
+/// to prefer.
 fn walk(session: &Session, path: &str) -> Result<(Arc<Set>, Gfid), i32> {
     let graph = session.files.graph();
     if let Some(gfid) = path.trim_matches(['<', '>']).strip_prefix("gfid:") {

@@ -11,7 +11,7 @@ use crate::volume::rpc::LEASE;
 #[derive(Debug, Default)]
 pub(super) struct Lease {
     until: Option<Instant>,
-    /// Increases with every grant that does not continue the previous one.
+    /// Increases whenever a grant starts a new lease instead of renewing the current one.
     generation: u64,
     /// Increases whenever the lease is recalled or abandoned.
     interruptions: u64,

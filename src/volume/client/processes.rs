@@ -109,7 +109,8 @@ pub(super) fn start(
     (process, role, name): (&str, &str, &str),
     notice: impl Fn(usize, Word) + Send + 'static,
 ) -> io::Result<Arc<Session>> {
-    // If the mount is restarted, its original server may be down, so offer the others too.
+    // If the mount is restarted later, the server that it was mounted from may be down, so record
+    // the volume's other servers as fallbacks.
     let also = match source {
         Source::Managers(_) => {
             volume.bricks.iter().map(|brick| format!("--volfile-server={}", brick.host)).collect()

@@ -1,15 +1,17 @@
 //! The rebalance worker, which serves `volume rebalance` and `volume remove-brick`.
 //!
 //! One worker per server walks the tree. In each directory it reassigns the hash ranges, which is
-//! all that [`DefragMode::FixLayout`] does. It then migrates the files that are on its own replica
-//! sets and now hash to another. A set belongs to the server of its first brick.
+//! all that [`DefragMode::FixLayout`] does. The worker then migrates the files on its own replica
+//! sets whose names now hash to a different set. A replica set belongs to the worker on the server
+//! that has the set's first brick.
 //!
-//! A migration needs all bricks of both replica sets, so the walk is repeated while some files are
-//! postponed. A worker keeps no state, and can be killed and restarted at any time.
+//! A migration needs all bricks of both replica sets to be up, and is postponed otherwise. The walk
+//! is repeated until no postponed files remain. A worker keeps no state, and can be killed and
+//! restarted at any time.
 //!
 //! A rebalance skips files with several hard links, and files whose target is short of space.
-//! Removing a brick moves everything. Unlike in GlusterFS, writes to a file wait while it is being
-//! copied, and the file does not show the `+S+T` mode bits.
+//! `remove-brick` moves these files too. Unlike in GlusterFS, writes to a file wait while it is
+//! being copied, and the file does not show the `+S+T` mode bits.
 
 use std::collections::HashSet;
 use std::io;
@@ -226,9 +228,9 @@ impl Walk<'_> {
         self.mode != DefragMode::RemoveBrick || self.graph.volume.is_decommissioned(set)
     }
 
-    /// Fails with EAGAIN if a file remains on a replica set that is being removed. A walk misses a
-    /// file that is renamed into a directory it has already visited, so this lists the bricks by
-    /// gfid.
+    /// Fails with EAGAIN if a file remains on a replica set that is being removed. This check lists
+    /// the bricks' files by gfid, because a tree walk misses a file that is renamed into a
+    /// directory that the walk has already visited.
     fn check_emptied(&self) -> Result<(), i32> {
         for place in (0..self.graph.sets.len()).filter(|set| self.own[*set] && self.is_source(*set))
         {
@@ -238,8 +240,8 @@ impl Walk<'_> {
                     Ok(link) if link.linkto.is_some() && link.migration.is_none() => {}
                     Err(libc::ENOENT) => {}
                     _ => {
-                        // This finishes or undoes an interrupted migration, which a walk may not
-                        // see.
+                        // Locating the file finishes or undoes any interrupted migration, which the
+                        // tree walk may have missed.
                         let _ = self.files.locate(self.graph, gfid);
                         return Err(libc::EAGAIN);
                     }
@@ -280,7 +282,7 @@ impl Walk<'_> {
     }
 
     /// Creates link-to files for the misplaced files that no worker will migrate. Returns false if
-    /// some other file is still misplaced.
+    /// a file still has to be migrated, or if a link-to file could not be created.
     fn link_remaining(&self, dir: Gfid, layout: &Layout) -> Result<bool, i32> {
         for (place, set) in self.graph.sets.iter().enumerate() {
             for entry in set.readdir(dir, true)? {
@@ -337,7 +339,7 @@ impl Walk<'_> {
                 record(Event::Failed { at, errno });
             }
             Err(errno) => {
-                // Replicas that lack the file get it from a lookup.
+                // Look the file up, which creates it on any replicas that lack it.
                 let _ = files.lookup(at.0, at.1);
                 record(Event::Failed { at, errno });
             }

@@ -1,8 +1,9 @@
-//! The bit-rot scrubber, which finds replicas that were corrupted without any pending counters.
+//! The bit-rot scrubber, which finds corrupt replicas that no pending counter marks as bad.
 //!
 //! It compares the checksums of a file's good replicas, block by block, under the file's lock. A
-//! replica that differs from the majority is corrupt. The others then blame it, so no client reads
-//! it and self-heal repairs it. Two replicas that differ have no majority and are skipped.
+//! replica that differs from the majority is corrupt. The other replicas then blame the corrupt
+//! one, so that no client reads it and self-heal repairs it. If a file has only two replicas and
+//! they differ, there is no majority and the file is skipped.
 //!
 //! GlusterFS instead signs each file some time after its last write. That works without replicas,
 //! but cannot detect corruption that happens before the signing.
@@ -90,8 +91,9 @@ pub(super) fn inventory(set: &Set, kids: Kids) -> Result<BTreeSet<Gfid>, i32> {
     Ok(all)
 }
 
-/// Compares a file's replicas. If the replica on the brick `own` is corrupt, makes the others blame
-/// it. Each server reports only its own replicas, so that no replica is reported twice.
+/// Compares a file's replicas. The `own` argument is the index of this server's brick. If the
+/// replica on that brick is corrupt, makes the other replicas blame it. Each server reports only
+/// its own replicas, so that no replica is reported twice.
 fn is_corrupt(set: &Set, gfid: Gfid, own: usize) -> Result<bool, i32> {
     let held = set.lock_file(gfid)?;
     if !held.copies[0][own].as_ref().is_some_and(|copy| copy.iatt.is_file()) {

@@ -1,8 +1,8 @@
 //! The self-heal daemon. Each server runs one for its own bricks.
 //!
 //! It crawls the bricks' indices when a brick reconnects, on `gluster volume heal`, and every
-//! `cluster.heal-timeout` seconds. If a crawl heals something or meets another healer, another
-//! crawl follows a second later. `heal V full` examines every file.
+//! `cluster.heal-timeout` seconds. If a crawl heals something or finds an inode that another
+//! process is healing, another crawl follows a second later. `heal V full` examines every file.
 
 use parking_lot::{Condvar, Mutex};
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -137,8 +137,8 @@ fn rounds(session: &Session, machine: &str, waiting: &Receiver<Order>) {
             continue;
         }
         let Round { healed, left, busy } = round(session, machine, orders.contains(&Order::Full));
-        // A new definition may have arrived during the crawl, with a brick that is already
-        // connected.
+        // Also crawl again if a new definition arrived during the crawl. Its new brick may already
+        // be connected, in which case no connection event would trigger a crawl.
         again = healed + busy > 0 || session.files.graph().volume.version != volume.version;
         if healed + left > 0 {
             let volume = volume.name.clone();

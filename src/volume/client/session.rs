@@ -67,8 +67,9 @@ struct Links {
 }
 
 impl Session {
-    /// Starts connecting to a volume's bricks. `notice` receives each connection's events with its
-    /// number. It runs on the session's event thread and must not block.
+    /// Starts connecting to a volume's bricks. The `notice` callback receives each event together
+    /// with the number of its connection. The callback runs on the session's event thread and must
+    /// not block.
     pub fn start(
         volume: Volume,
         options: Options,
@@ -112,7 +113,8 @@ impl Session {
         let old = self.files.graph();
         let is_older = volume.id == old.volume.id && volume.version < old.volume.version;
         if !old.sets.is_empty() && (is_older || volume == old.volume) {
-            // glusterd pushes the definition again after it has started a brick.
+            // The definition is not new. Retry the connections anyway, because glusterd pushes the
+            // same definition again after it has started a brick.
             self.links.lock().by_brick.values().for_each(|(_, connection)| connection.kick());
             return Ok(());
         }
@@ -202,7 +204,8 @@ impl Session {
         Ok((number, connection))
     }
 
-    /// Routes all connections through `via`, or directly if it is `None`.
+    /// Routes all connections through the address in the `via` argument. If it is `None`, connects
+    /// directly to the bricks.
     pub fn route(&self, via: Option<SocketAddr>) {
         let mut links = self.links.lock();
         if std::mem::replace(&mut links.via, via) == via {
@@ -210,7 +213,8 @@ impl Session {
         }
         let affected: Vec<_> = links.by_brick.values().map(|(_, c)| c.clone()).collect();
         drop(links);
-        // A brick releases a connection's locks when it closes, so let transactions finish first.
+        // A brick releases a connection's locks when the connection closes, so let transactions
+        // finish first.
         let graph = self.files.graph();
         graph.sets.iter().for_each(|set| set.pause(REROUTE));
         affected.iter().for_each(|c| c.reroute());
@@ -301,7 +305,8 @@ impl Owner for Session {
         else {
             return;
         };
-        // A switch to this version may be waiting for this very handshake.
+        // Ignore a known version during a handshake. Another thread may be switching to that
+        // version and waiting for this handshake, so switching here would block both.
         let is_known = is_handshake && volume.version <= self.version.load(SeqCst);
         if volume.id == self.files.graph().volume.id && !is_known {
             // If a thread for a new brick cannot be started, keep using the old definition.
@@ -323,8 +328,8 @@ fn until(patience: Duration, holds: impl Fn() -> bool) {
     }
 }
 
-/// Returns the old graph's set with the same bricks and shape, so that its locks and cache are
-/// kept.
+/// Returns the old graph's replica set that has the same bricks and configuration, if there is one.
+/// Reusing that set keeps its locks and cache.
 fn unchanged(old: &Graph, volume: &Volume, set: usize, bricks: &[Brick]) -> Option<Arc<Set>> {
     let names = |bricks: &[Brick]| bricks.iter().map(Brick::name).collect::<Vec<_>>();
     let (shape, tuning) = (Shape::of(volume, set), Tuning::of(volume, set));

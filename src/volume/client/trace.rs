@@ -1,12 +1,12 @@
 //! Request tracing: reports each step from the mount to the disks while the world is being watched.
 //!
 //! A mount thread starts a trace. Code on that thread then calls [`step`], which does nothing and
-//! formats nothing unless a trace is active. A trace can be handed to another thread. Its request
-//! number also travels to the bricks ([`id`]), which report their own steps.
+//! formats nothing unless a trace is active. A trace can be handed to another thread. The trace's
+//! request number is also sent to the bricks ([`id`]), which report their own steps.
 //!
 //! At full speed only a few requests per second are traced, so that tracing does not slow the
 //! volume. In a slowed world every request is traced, and each step is delayed so that the user can
-//! follow it. In a frozen world each step waits.
+//! follow it. In a frozen world, each step waits until the world is thawed.
 
 use parking_lot::{Condvar, Mutex};
 use std::cell::RefCell;

@@ -1,8 +1,8 @@
 //! The changes that a transaction can make, and their effect on a volume definition.
 //!
 //! The glusterd that receives a command sends the same [`Op`] to all its peers. Each applies it to
-//! its own copy of the definition, so equal copies stay equal. Which processes must then start or
-//! stop follows from the difference between the old definition and the new one.
+//! its own copy of the definition, so equal copies stay equal. Each glusterd then compares the old
+//! definition with the new one to decide which processes to start or stop.
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -87,7 +87,7 @@ pub enum Removal {
     Force,
 }
 
-/// The options that `volume reset V` leaves set.
+/// The options that `volume reset V` does not reset.
 const KEPT_BY_RESET: [&str; 3] =
     ["storage.fips-mode-rchecksum", "transport.address-family", "nfs.disable"];
 /// The options that `volume profile V start` sets.

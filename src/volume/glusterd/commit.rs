@@ -57,7 +57,8 @@ impl Manager {
                     "Found stopped brick {name}. Use force option to remove the offline brick"
                 ))
             }
-            // A stopped brick may hold outdated files that its replicas have already moved.
+            // Check for remaining files only if the brick is running. A stopped brick may hold
+            // outdated copies of files that were already migrated from its replicas.
             Change::RemoveBrick { step: Removal::Commit, .. }
                 if brick.decommissioned && !is_down =>
             {

@@ -51,8 +51,9 @@ pub struct Caller {
 }
 
 impl Caller {
-    /// Connects from machine `from` to a process of machine `to` at `address`. `process` is the
-    /// target's name in the world (`server2/glusterd`), which the link switch uses for routing.
+    /// Connects from the machine named by `from` to a process at `address` on the machine named by
+    /// `to`. The `process` argument is the target's name in the world (`server2/glusterd`), which
+    /// the link switch uses for routing.
     pub async fn dial(
         from: &str,
         (to, process): (&str, &str),

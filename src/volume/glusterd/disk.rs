@@ -103,7 +103,8 @@ pub fn check_brick(volume: &Volume, brick: &Brick) -> Result<(), String> {
 
 /// Returns the id of the volume that a directory is marked with.
 pub fn volume_id(path: &Path) -> Option<Uuid> {
-    // A version 1 brick that ran as real root has the `trusted.*` name until it is next started.
+    // A brick in format version 1 that ran as the host's root keeps this attribute under its
+    // `trusted.*` name until the brick is next started.
     let value = [VOLUME_ID, MARK].iter().find_map(|key| sys::get_xattr(Of::Path(path), *key).ok());
     Uuid::from_slice(&value?).ok()
 }

@@ -2,8 +2,8 @@
 //!
 //! A server can have many names: its fixed name (`server2`), its address, entries in `/etc/hosts`
 //! and a name set with `hostname`. Each server has its own `/etc/hosts`, and host names can change.
-//! glusterd therefore records the names that the pool uses in the file `aliases`, which is the
-//! fallback when a name does not resolve in any other way.
+//! glusterd therefore records the names that the pool uses in the file `aliases`, and consults that
+//! file when a name does not resolve in any other way.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, ToSocketAddrs};
@@ -84,8 +84,9 @@ static CONTAINER_ADDRESS: LazyLock<Option<Ipv4Addr>> = LazyLock::new(|| {
     let init = std::fs::read("/proc/1/environ").unwrap_or_default();
     let in_container = std::env::var("container").is_ok_and(|kind| kind == "lxc")
         || init.split(|byte| *byte == 0).any(|entry| entry == b"container=lxc");
-    // The whole world may run in an LXC container on the host. A process that can see the keeper's
-    // socket is on one of the world's servers, not in one of the world's containers.
+    // The whole world may itself run in an LXC container on the host, so being in a container is
+    // not enough. If a process can see the keeper's socket, it is on one of the world's servers and
+    // not in one of the world's containers.
     if !in_container || crate::world::wire::socket_path().exists() {
         return None;
     }

@@ -1,8 +1,8 @@
 //! The trusted pool: how a server joins, leaves, and catches up after being offline.
 //!
 //! Every glusterd keeps a connection to every peer. When a connection opens, both sides compare
-//! their volumes, and the higher version of each wins. The ids of deleted volumes are kept, so that
-//! a peer that was offline cannot restore them.
+//! their volumes, and for each volume the definition with the higher version wins. The ids of
+//! deleted volumes are kept, so that a peer that was offline cannot restore them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -121,8 +121,9 @@ impl Manager {
         self.dial(host).await.ok()
     }
 
-    /// Starts the glusterd of every peer that has never run with this store format. Version 1 did
-    /// not record which servers were running, so the keeper cannot restart them.
+    /// Starts the glusterd of every peer that has never run with this store format. This is needed
+    /// after a migration from store version 1, which did not record which servers were running, so
+    /// the keeper cannot restart their glusterds.
     pub(super) fn start_migrated_peers(&self) {
         for peer in self.state().peers.clone() {
             std::thread::spawn(move || ensure_manager(&peer.hostname));
@@ -154,7 +155,7 @@ impl Manager {
     }
 
     /// Announces that this glusterd has started, and returns once its peers have connected to it.
-    /// From then on, their transactions include it.
+    /// From then on, the peers include this glusterd in their transactions.
     pub async fn announce(&self) {
         let (update, links) = (FriendUpdate { peers: vec![self.own()] }, self.connected());
         join_all(links.iter().map(|(_, link)| link.call(&update, JOIN_TIMEOUT))).await;
@@ -241,7 +242,7 @@ impl Manager {
         }
     }
 
-    /// Returns when the connection has closed. Returns false if the peer did not send its volumes.
+    /// Waits until the connection has closed. Returns false if the peer did not send its volumes.
     async fn stay_connected(self: &Arc<Self>, uuid: Uuid, link: Arc<Caller>) -> bool {
         let request = Compare { uuid: self.uuid(), known: self.known() };
         match link.call(&request, COMPARE_TIMEOUT).await {
@@ -316,7 +317,8 @@ impl Manager {
                 }
             }
         }
-        // A new local brick means that a transaction was staged here but its commit never arrived.
+        // If an imported definition has a new brick on this server, the transaction was staged here
+        // but its commit never arrived. Prepare the brick now.
         for (old, volume) in &new {
             let is_new = |brick: &Brick| old.iter().flat_map(|v| &v.bricks).all(|b| !b.is(brick));
             if let Err(why) = self.prepare_new_bricks(volume, is_new) {

@@ -1,7 +1,7 @@
 //! The requests between peers, and from the `gluster` command to its local glusterd.
 //!
-//! Requests between peers have their GlusterFS names, because users see them on the links. A
-//! transaction sends `CLUSTER_LOCK`, `STAGE_OP`, `COMMIT_OP` and `CLUSTER_UNLOCK` to every
+//! Requests between peers have their GlusterFS names, because users see these names in the network
+//! view. A transaction sends `CLUSTER_LOCK`, `STAGE_OP`, `COMMIT_OP` and `CLUSTER_UNLOCK` to every
 //! connected peer.
 
 use serde::{Deserialize, Serialize};
@@ -41,7 +41,8 @@ impl Peer {
 /// The options that `volume set all` sets for the whole pool.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct PoolOptions {
-    /// Incremented on every change. It is the first field, so the newer value compares as greater.
+    /// Incremented on every change. This must be the first field, so that the derived ordering
+    /// ranks newer options higher.
     pub version: u64,
     /// Keys and values, newest first.
     pub values: Vec<(String, String)>,

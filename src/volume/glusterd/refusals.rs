@@ -59,8 +59,9 @@ impl State {
         }
     }
 
-    /// Returns an error if the change needs server quorum and only `reachable` servers are up.
-    /// Changes that help to recover from a lost quorum are always allowed.
+    /// Returns an error if the change needs server quorum and too few servers are up. The
+    /// `reachable` argument is the number of servers that are up. Changes that help to recover from
+    /// a lost quorum are always allowed.
     pub(super) fn check_quorum(&self, op: &Op, reachable: usize) -> Result<(), String> {
         let is_exempt = match &op.change {
             Change::Stop | Change::Delete | Change::Reset(_) => true,

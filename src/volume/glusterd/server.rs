@@ -41,11 +41,12 @@ pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// How long a starting glusterd waits for its peers before it serves commands.
 const PEER_WAIT: Duration = Duration::from_secs(1);
-/// How long glusterd waits for its peers after a store migration, when they must be started first.
+/// How long glusterd waits for its peers after a store migration. The wait is longer because the
+/// peers must be started first.
 const MIGRATED_PEER_WAIT: Duration = Duration::from_secs(10);
 
 /// The machines that are reached through the link switch. When a route changes, the machine's name
-/// is sent to `changed`, so that the connection is reopened.
+/// is sent on the `changed` channel, so that the connection is reopened.
 #[derive(Clone)]
 struct Routes {
     by_machine: Arc<Mutex<HashMap<String, SocketAddr>>>,
@@ -78,7 +79,8 @@ pub struct Manager {
     /// The peers for which a task is keeping a connection open.
     pub kept: Mutex<BTreeSet<Uuid>>,
     routes: Routes,
-    /// Cancelled when start-up is complete. Commands wait for it.
+    /// A token that is cancelled to signal that start-up is complete. Commands wait for that
+    /// signal.
     pub(super) ready: CancellationToken,
     /// Held while bricks are stopped or started because of server quorum.
     pub(super) quorum_change: tokio::sync::Mutex<()>,

@@ -1,8 +1,8 @@
 //! A server's name, address and folders, and how its glusterd is started.
 //!
-//! In a world, the folders are where GlusterFS has them. Tests run several servers side by side
-//! without namespaces: `$TERRARIUM_SERVER` names the server, and `$TERRARIUM_ROOT` is a folder with
-//! one subfolder for each server.
+//! In a world, the folders have the same paths as in GlusterFS. Tests run several servers side by
+//! side without namespaces: `$TERRARIUM_SERVER` names the server, and `$TERRARIUM_ROOT` is a folder
+//! with one subfolder for each server.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr};
@@ -51,8 +51,8 @@ impl ServerPaths {
         self.run.join("glusterd.pid")
     }
 
-    /// Returns true if glusterd has run here before. If such a glusterd does not answer, the user
-    /// has stopped it, so it must not be started implicitly.
+    /// Returns true if glusterd has run here before. If glusterd has run before and does not answer
+    /// now, the user has stopped it, so it must not be started automatically.
     pub fn was_started(&self) -> bool {
         self.state.join("glusterd.json").exists() && !self.state.join(MIGRATION_MARKER).exists()
     }

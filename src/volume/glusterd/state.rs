@@ -69,7 +69,8 @@ impl State {
         }
     }
 
-    /// Returns true if `reachable` servers, including this one, satisfy the volume's server quorum.
+    /// Returns true if enough servers are up for the volume's server quorum. The `reachable`
+    /// argument is the number of servers that are up, including this one.
     pub(super) fn has_quorum(&self, volume: &Volume, reachable: usize) -> bool {
         if !Settings::of(volume).server_quorum {
             return true;
@@ -95,7 +96,7 @@ impl State {
         Ok(())
     }
 
-    /// Unlocks a volume if `by` holds its lock.
+    /// Unlocks a volume if the glusterd with the UUID `by` holds the lock.
     pub fn unlock(&mut self, volume: &str, by: Uuid) {
         self.locks.retain(|name, (owner, _)| name != volume || *owner != by);
     }

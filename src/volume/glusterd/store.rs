@@ -47,7 +47,8 @@ pub fn open(dir: &Path) -> io::Result<State> {
             eprintln!("{}", Message::new("gluster-store-set-aside").with("path", folder.display()));
             state
         }
-        // Saving is the commit point of the migration. No old file is changed before it.
+        // Saving is the commit point of the migration. No old file is changed until the new state
+        // is saved.
         (_, true) => {
             let state = version1::read(dir).map_err(io::Error::other)?;
             replace(&dir.join(MIGRATION_MARKER), "")?;
@@ -95,7 +96,8 @@ mod tests {
     use crate::volume::definition::{Status, Volume};
     use crate::volume::glusterd::protocol::Peer;
 
-    /// Writes a version 1 store. The exported files have the same layout.
+    /// Writes a version 1 store by exporting a state, because exported files have the version 1
+    /// layout.
     fn old_store(dir: &Path) -> State {
         let mut gv0 = Volume { status: Status::Started, arbiter: 1, ..volume(3, 3) };
         gv0.set_option("cluster.quorum-type", "fixed");

@@ -1,7 +1,7 @@
 //! Starts and stops this server's bricks and self-heal daemon to match the volume definitions.
 //!
-//! As in GlusterFS, a brick that dies stays dead until `volume start V force`. The option
-//! `terrarium.restart-bricks` changes that.
+//! As in GlusterFS, a brick that dies stays dead until `volume start V force`. With the option
+//! `terrarium.restart-bricks`, glusterd restarts the brick automatically.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -51,8 +51,8 @@ impl Manager {
         all_running
     }
 
-    /// Starts the local bricks that `which` selects, unless they are running or server quorum is
-    /// lost. Returns false if one failed to start.
+    /// Starts the local bricks that the `which` predicate selects, unless they are running or
+    /// server quorum is lost. Returns false if one failed to start.
     pub async fn start_bricks(
         self: &Arc<Self>,
         volume: &Volume,
@@ -106,9 +106,10 @@ impl Manager {
 
     /// Watches the local heal indices for a while after bricks have joined a volume.
     ///
-    /// The new brick's self-heal daemon repairs the root directory. That adds the root's children
-    /// to the indices of the other bricks, possibly after their daemons have finished crawling.
-    /// Those entries would otherwise wait for `cluster.heal-timeout`.
+    /// The new brick's self-heal daemon repairs the root directory. This repair adds the root's
+    /// children to the indices of the other bricks, possibly after those bricks' daemons have
+    /// finished crawling. Without this watch, the new index entries would wait for
+    /// `cluster.heal-timeout`.
     pub(super) fn heal_new_bricks(self: &Arc<Self>, volume: &Volume) {
         let (manager, volume, own) = (self.clone(), volume.clone(), self.uuid());
         tokio::spawn(async move {
@@ -181,8 +182,8 @@ impl Manager {
     }
 }
 
-/// Returns the local bricks that must not run after a change. Other servers' bricks may have the
-/// same path.
+/// Returns the local bricks that must not run after a change. A path alone does not identify a
+/// brick, because bricks on other servers may have the same path.
 fn bricks_to_stop<'a>(
     old: &'a Volume,
     started: Option<&Volume>,

@@ -1,7 +1,7 @@
 //! Runs this server's rebalance process for a rebalance or remove-brick task.
 //!
-//! The process can safely start again from the beginning. glusterd therefore restarts it if it
-//! dies, and after glusterd itself has restarted.
+//! The process can safely start again from the beginning. glusterd therefore restarts the process
+//! if the process dies, and also after glusterd itself has restarted.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -57,8 +57,9 @@ impl Manager {
         });
     }
 
-    /// Restarts the tasks that were running when glusterd last exited. A process that survived is
-    /// replaced, because its reports in the meantime were lost.
+    /// Restarts the tasks that were running when glusterd last exited. A rebalance process that is
+    /// still running is replaced, because the reports that it sent while glusterd was down were
+    /// lost.
     pub(super) async fn resume_tasks(self: &Arc<Self>) {
         let tasks: Vec<Task> = self.state().tasks.values().cloned().collect();
         for task in &tasks {

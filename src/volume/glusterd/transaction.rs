@@ -186,8 +186,9 @@ fn normalized(change: Change, volume: &Volume) -> Change {
     }
 }
 
-/// Replaces a brick that the user typed with the volume's own entry for it. The user may have
-/// typed another name of the same server. An unknown brick is left for validation to refuse.
+/// Replaces a brick that the user typed with the volume's own entry for it. The user may have typed
+/// another name of the same server. An unknown brick is left unchanged, and validation rejects it
+/// later.
 fn identify(volume: &Volume, typed: &mut Brick) {
     let exact = volume.bricks.iter().find(|brick| brick.is(typed));
     let by_alias = || {

@@ -3,11 +3,13 @@
 /// The values that an option accepts.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum ValueType {
-    /// on/off, yes/no, true/false, enable/disable or 1/0. In GlusterFS the translator checks it.
+    /// A boolean: on/off, yes/no, true/false, enable/disable or 1/0. In GlusterFS, the option's
+    /// translator validates the value.
     Bool,
-    /// A boolean that glusterd checks, with a different error message.
+    /// A boolean that glusterd validates, so its error message differs from that of `Bool`.
     OwnBool,
-    /// A boolean that adds or removes a translator, with a third error message.
+    /// A boolean that adds or removes a translator. Its error message differs from those of `Bool`
+    /// and `OwnBool`.
     Switch,
     /// A whole number within bounds.
     Int(i64, i64),
@@ -51,8 +53,8 @@ impl ValueType {
         })
     }
 
-    /// Checks `value` for the option `key`, whose name in its translator is `own`. The error is the
-    /// text that GlusterFS prints.
+    /// Checks `value` for the option `key`. The `own` argument is the option's name in its
+    /// translator. The error is the text that GlusterFS prints.
     pub fn accepts(&self, key: &str, own: &str, value: &str) -> Result<(), String> {
         let is_bool = boolean(value).is_some();
         let no_number = || format!("invalid number format \"{value}\" in option \"{own}\"");

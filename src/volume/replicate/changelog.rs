@@ -15,13 +15,14 @@ pub fn after(gfid: Gfid, kind: Kind) -> Xattrop {
     Xattrop { gfid, add: vec![(DIRTY.into(), Pending::of(kind, 1).negated())] }
 }
 
-/// Returns the update that blames the `missed` bricks for one change.
+/// Returns the counter update that blames bricks (the `missed` argument) for missing one change.
 pub fn accuse(shape: &Shape, gfid: Gfid, kind: Kind, missed: Kids) -> Xattrop {
     blame(shape, gfid, missed, Pending::of(kind, 1))
 }
 
-/// Returns the update that blames the `missed` bricks for a whole new inode of type `kind`
-/// (`S_IFREG`, …), so that its metadata and data are healed after its entry.
+/// Returns the counter update that blames bricks (the `missed` argument) for missing the creation
+/// of an inode of type `kind` (`S_IFREG`, …). Self-heal then copies the inode's metadata and data
+/// after it has created the directory entry.
 pub fn newborn(shape: &Shape, gfid: Gfid, kind: u32, missed: Kids) -> Xattrop {
     let (is_dir, is_file) = (kind == libc::S_IFDIR, kind == libc::S_IFREG);
     let everything =

@@ -3,9 +3,9 @@
 //! There is no primary. The client changes all replicas itself, in one **transaction**: lock every
 //! replica that is up, mark them dirty (pre-op), apply the change in parallel, record which
 //! replicas missed it (post-op) and unlock. The record is kept on the replicas that succeeded:
-//! `trusted.afr.gv0-client-2 = 1 0 0` on brick 0 means that brick 2 missed one batch of writes. A
-//! replica that no other blames may be read and is a source for self-heal. If the replicas blame
-//! each other, the file is in **split-brain**.
+//! `trusted.afr.gv0-client-2 = 1 0 0` on brick 0 means that brick 2 missed one batch of writes.
+//! Brick 0 is then said to **blame** brick 2. A replica that is not blamed may be read and is a
+//! source for self-heal. If the replicas blame each other, the file is in **split-brain**.
 //!
 //! An **arbiter** is a third brick that stores names, metadata and counters but no data. It counts
 //! towards quorum, but is never a source of data.

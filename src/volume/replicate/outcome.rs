@@ -13,8 +13,9 @@ pub enum Verdict {
     Doubtful { on: Kids },
 }
 
-/// Judges the answers, one per brick. `None` means that the brick was down. `good` is the set of
-/// unblamed replicas: accepting a change that reached only stale ones would cause a split-brain.
+/// Judges the answers, one per brick. `None` means that the brick was down. The `good` argument is
+/// the set of unblamed replicas. The change must reach at least one of them, because accepting a
+/// change that reached only stale replicas would cause a split-brain.
 pub fn verdict(shape: &Shape, answers: &[Option<Result<(), i32>>], good: Kids) -> Verdict {
     let on: Kids = answers
         .iter()

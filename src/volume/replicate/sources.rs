@@ -59,8 +59,8 @@ impl Blames {
         self.present.iter().filter(|i| self.pending(*i, *i).get(kind) > 0).collect()
     }
 
-    /// Returns the replicas that blame themselves or are blamed by a trustworthy one. They may
-    /// include bricks that are down.
+    /// Returns the replicas that blame themselves, and the replicas that are blamed by a replica
+    /// that does not blame itself. The result may include bricks that are down.
     pub fn accused(&self, kind: Kind) -> Kids {
         let witnesses = self.present - self.self_accused(kind);
         let by = |i: usize| {
@@ -84,8 +84,8 @@ impl Blames {
         Err(if self.is_split(kind) { libc::EIO } else { libc::ENOTCONN })
     }
 
-    /// Returns true if every replica that answered is blamed by another that answered. For data,
-    /// arbiters need not be blamed, because they cannot be the source.
+    /// Returns true if every replica that answered is blamed by another that answered. For data, an
+    /// unblamed arbiter does not prevent a split-brain, because an arbiter cannot be the source.
     pub fn is_split(&self, kind: Kind) -> bool {
         let accused =
             |j: usize| self.present.iter().any(|i| i != j && self.pending(i, j).get(kind) > 0);
@@ -93,17 +93,17 @@ impl Blames {
         candidates.count() > 1 && candidates.iter().all(accused)
     }
 
-    /// Returns the bricks that cannot be a source for this kind of change. Only data has any: the
-    /// arbiters.
+    /// Returns the bricks that cannot be a source for this kind of change. For data, these are the
+    /// arbiters. For the other kinds, there are none.
     pub(crate) fn ineligible(&self, kind: Kind) -> Kids {
         if kind == Kind::Data { self.arbiters } else { Kids::NONE }
     }
 
     /// Returns true if the replicas that answered can be trusted to include the latest version.
     ///
-    /// They must form a quorum. A brick that lacks the inode counts towards the quorum only if it
-    /// is blamed for missing the inode. Otherwise the brick may be new and empty, or the inode may
-    /// have been deleted.
+    /// Those replicas must form a quorum. A brick that lacks the inode counts towards the quorum
+    /// only if it is blamed for missing the inode. If it is not blamed, the brick may be new and
+    /// empty, or the inode may have been deleted.
     pub(crate) fn has_quorum(&self, shape: &Shape, absent: Kids) -> bool {
         let blamed =
             self.accused(Kind::Data) | self.accused(Kind::Metadata) | self.accused(Kind::Entry);

@@ -1,5 +1,5 @@
-//! Administrative requests to a brick, and their results. They back `volume status`, `profile`,
-//! `top`, `statedump` and `clear-locks`.
+//! Administrative requests to a brick, and their results. They implement `volume status`,
+//! `profile`, `top`, `statedump` and `clear-locks`.
 
 use serde::{Deserialize, Serialize};
 
@@ -88,7 +88,7 @@ pub struct ClientStatus {
     pub bytes_written: u64,
 }
 
-/// Latency and volume of a brick's requests.
+/// The latency, number and data size of a brick's requests.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Profile {
     pub cumulative: Period,

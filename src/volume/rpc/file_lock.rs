@@ -13,7 +13,7 @@ pub struct FileLock {
 }
 
 impl FileLock {
-    /// Returns true if two different owners cannot hold both locks.
+    /// Returns true if the two locks would conflict when held by different owners.
     pub(crate) fn conflicts_with(&self, other: &Self) -> bool {
         (self.exclusive || other.exclusive) && self.start <= other.end && other.start <= self.end
     }

@@ -164,8 +164,9 @@ pub enum Fop {
     /// Sets or removes a file's migration marker. With `promote`, a link-to file also becomes an
     /// ordinary file. It is idempotent. Returns `Reply::Done`.
     Mark { gfid: Gfid, marker: Option<Blob>, promote: bool },
-    /// Removes a name if it refers to `gfid`, whose data is on another subvolume. It is idempotent,
-    /// and is not reported to other mounts as a deletion. Returns `Reply::Done`.
+    /// Removes a name if it refers to `gfid`. This is used when the file's data is on another
+    /// subvolume. The operation is idempotent, and is not reported to other mounts as a deletion.
+    /// Returns `Reply::Done`.
     Discard { parent: Gfid, name: Blob, gfid: Gfid },
     /// Lists the gfids that start with the byte `prefix`, except directories. Returns
     /// `Reply::Gfids`.

@@ -56,8 +56,8 @@ pub enum ToClient {
     /// With `false`, recalls the client's lease. The client must stop using its caches and then
     /// send [`Fop::ReturnLease`]. Leases are granted only by [`Reply::Welcome`].
     MayCache(bool),
-    /// A newer volume definition, as JSON. It precedes the brick's next answer, so a client cannot
-    /// act on an answer with an older definition than the brick has.
+    /// A newer volume definition, as JSON. The brick sends it before its next answer, so by the
+    /// time a client acts on an answer, the client's definition is at least as new as the brick's.
     Definition(String),
 }
 
@@ -174,8 +174,8 @@ impl Iatt {
 pub struct Inode {
     pub gfid: Gfid,
     pub iatt: Iatt,
-    /// The non-zero pending counters, each with the client name that it blames (`gv0-client-2`) or
-    /// `dirty`.
+    /// The non-zero pending counters. Each is labelled with the AFR client name of the blamed brick
+    /// (`gv0-client-2`), or with `dirty` for the dirty counters.
     pub blame: Vec<(String, Pending)>,
     /// A directory's encoded hash range.
     pub dht: Option<Blob>,

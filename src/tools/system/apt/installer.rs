@@ -26,7 +26,8 @@ pub(super) enum Availability {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Installer {
-    /// A server, which already has every command that it can have.
+    /// A server. Nothing needs to be installed on a server, because all available commands are
+    /// already on its `PATH`.
     Server,
     Container,
 }
@@ -72,7 +73,8 @@ impl Installer {
     /// Does what a real package's installation script would do on a server.
     pub fn configure(self, name: &str) {
         if self == Self::Server && name.starts_with("lxc") {
-            // `lxc-create` and `lxc-start` repeat these steps and report any failure.
+            // Ignore errors, because `lxc-create` and `lxc-start` repeat these steps and report any
+            // failure.
             let _ = (store::default_config(), network::create_default_bridge());
         }
     }

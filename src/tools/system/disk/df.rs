@@ -1,5 +1,5 @@
-//! `df`: the host's program, with a corrected row for the spare disk and without the other servers'
-//! layers.
+//! `df`: runs the host's program, corrects the row for the spare disk, and omits the rows for the
+//! other servers' overlayfs layers.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -58,7 +58,8 @@ fn with_disk(lines: &[&str], disk: &Mounted, args: &[String]) -> Option<String> 
     let mut matching: Vec<usize> = (1..rows.len())
         .filter(|row| match has_points {
             true => rows[*row].last().is_some_and(|last| *last == point),
-            // Without that column, there is one row per operand.
+            // If the table has no "Mounted on" column, match by position: there is one row per
+            // operand.
             false => operands.get(row - 1).is_some_and(is_on_disk),
         })
         .collect();
@@ -66,7 +67,7 @@ fn with_disk(lines: &[&str], disk: &Mounted, args: &[String]) -> Option<String> 
         if !operands.is_empty() || !has_points {
             return None;
         }
-        // df omits a bind mount whose device it has already listed.
+        // Add a row for the disk, because df omits a bind mount whose device it has already listed.
         matching.push(rows.len());
         rows.push(vec!["-".into(); titles.len()]);
     }

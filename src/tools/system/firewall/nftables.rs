@@ -78,7 +78,7 @@ fn compile(rule: &Rule) -> Vec<Vec<u8>> {
         let extend = |list: &Vec<u8>| {
             alternatives.iter().map(|more| [&list[..], more].concat()).collect::<Vec<_>>()
         };
-        // One more than the limit is enough for `replace` to refuse the table.
+        // Stop at one rule more than the limit, which is enough for `replace` to refuse the table.
         lists = lists.iter().flat_map(extend).take(MAX_RULES + 1).collect();
     }
     let immediate = |code| {

@@ -58,7 +58,8 @@ const OPERATIONS: &[Operation] = &[
     ("a directory in a lower directory", |w| w.make("/e/sub", New::Dir(0o755))),
 ];
 
-/// Truncation has two steps: copying up only the remaining length, and truncating to set the mtime.
+/// Truncating a lower file takes two steps: a copy-up of only the bytes that remain, and then a
+/// truncation that sets the mtime.
 const TRUNCATE: Operation = ("cutting a lower file", |w| w.truncate("/d/f", 0));
 
 /// Mounts the same branches again, without any in-memory state.

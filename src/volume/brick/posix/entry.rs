@@ -22,7 +22,7 @@ const LISTING: usize = 1 << 15;
 impl Store {
     /// Creates an entry. If the gfid already exists, a file gets another hard link and a directory
     /// is moved. Self-heal can therefore replay a missed create, link or rename without knowing
-    /// which it was.
+    /// which of the three operations was missed.
     pub fn make(&self, parent: Gfid, name: &[u8], node: &Node) -> Result<Inode> {
         let place = self.entry(parent, name)?;
         let node = &acl::with_inherited(node, &place);
@@ -66,7 +66,8 @@ impl Store {
         hidden.rename(place)
     }
 
-    /// Creates a file at its handle and links it to its name once it is complete.
+    /// Creates a file under its handle's path in `.glusterfs`. Once the file is complete, links it
+    /// to its visible name.
     fn make_file(&self, parent: Gfid, name: &[u8], place: &DiskPath, node: &Node) -> Result<Inode> {
         let mut handle = self.handle(node.gfid);
         let is_kept = self.kept.lock().contains(&node.gfid);
@@ -74,8 +75,8 @@ impl Store {
         let create = |handle: &DiskPath| handle.open(flags, node.mode);
         let linkto = node.xattrs.iter().find(|(key, _)| key == xattr::LINKTO.as_bytes());
         let opened = match if is_kept { Err(Errno::EEXIST) } else { create(&handle) } {
-            // A handle without names was left by a crash or a heal, and must not become a link-to
-            // file.
+            // A crash or a heal left a handle that has no names. Replace it, because the old file
+            // must not be reused as a link-to file.
             Err(Errno::EEXIST)
                 if linkto.is_some() && handle.stat().is_ok_and(|s| s.st_nlink == 1) =>
             {
@@ -255,7 +256,7 @@ impl Store {
     }
 
     /// Removes one name of a file. Returns the parent's attributes and, if that was the last name,
-    /// the file's gfid. `keep` means that a client may have the file open.
+    /// the file's gfid. The `keep` argument is true if a client may have the file open.
     pub fn unlink(
         &self,
         parent: Gfid,
@@ -406,7 +407,8 @@ impl Store {
             return self.point_handle(gfid, self.anonymous(), gfid.to_string().as_bytes());
         }
         self.drop_name(&parked, parent, name);
-        // The handle keeps a file alive, so it does not need the parked name.
+        // A file stays alive through its handle, so its name in the hidden directory can be
+        // removed.
         parked.unlink()
     }
 

@@ -32,8 +32,9 @@ const OLD_VOLUME_ID: &str = "trusted.glusterfs.volume-id";
 
 /// Marks a directory as an empty replica that must be healed from the rest of its replica set.
 ///
-/// Call it before the brick first starts. The root then blames its own brick, `client_name`, so
-/// no client trusts it and the self-heal daemon fills it.
+/// Call it before the brick first starts. The root directory's pending counters then blame this
+/// brick itself, whose AFR name is `client_name`. As a result, no client trusts the brick, and the
+/// self-heal daemon fills it.
 pub fn mark_for_heal(path: &Path, client_name: &str) -> io::Result<()> {
     let key = format!("{}{client_name}", xattr::AFR);
     let pending = Pending { data: 0, metadata: 1, entry: 1 };
@@ -41,12 +42,14 @@ pub fn mark_for_heal(path: &Path, client_name: &str) -> io::Result<()> {
 }
 
 impl Store {
-    /// Returns true if the brick has the current format, and false if it is older or new. Fails if
-    /// the version is newer or unreadable.
+    /// Returns true if the brick has the current format. Returns false if it has an older format or
+    /// has never been used. Fails if the format version is newer than this release's or is
+    /// unreadable.
     pub(super) fn check_format(&self) -> io::Result<bool> {
         let path = self.root.join(FORMAT_FILE);
         let failed = |error: FileError| io::Error::other(error.to_string());
-        // Only an earlier release creates `.glusterfs` without the search permission.
+        // If the format file cannot be found, treat the brick as an old one. This includes a
+        // `.glusterfs` without search permission, which only an earlier release creates.
         let text = match read_limited(&path, 64) {
             Err(_) if path.symlink_metadata().is_err() => return Ok(false),
             other => String::from_utf8_lossy(&other.map_err(failed)?).into_owned(),
@@ -124,8 +127,8 @@ impl Store {
         Ok(())
     }
 
-    /// Applies the records in version 1's `under-way` file. Repeating this only raises a dirty
-    /// counter further, which self-heal clears.
+    /// Applies the records in version 1's `under-way` file. Repeating this is harmless: it only
+    /// increases dirty counters, and self-heal clears them.
     fn replay_under_way(&self) -> Result<()> {
         let file = match self.below(UNDER_WAY).open(libc::O_RDONLY, 0) {
             Err(Errno::ENOENT) => return Ok(()),

@@ -1,7 +1,8 @@
 //! The pending counters, and the indices of inodes whose counters are not zero.
 //!
 //! `indices/xattrop` lists the inodes that blame another replica, and `indices/dirty` lists the
-//! dirty ones. Each entry is a hard link to the index's base file, so it uses no inode.
+//! dirty ones. Each entry is a hard link to the index's base file, so entries use no additional
+//! inodes.
 
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -24,7 +25,8 @@ impl Store {
         let place = self.opened(op.gfid)?;
         let _guard = self.attribute_lock(op.gfid);
         if place.open.is_none() && !supports_xattrs(&place) {
-            // This inode cannot store counters. An index entry for it could never be cleared.
+            // This inode cannot store counters, so do not index it: the index entry could never be
+            // cleared.
             return Ok(());
         }
         let mut sums = Vec::new();

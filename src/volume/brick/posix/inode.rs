@@ -55,7 +55,8 @@ impl Store {
                 .collect())
         };
         let mut found = HashMap::new();
-        // Handles are at `.glusterfs/xx/yy/<gfid>`. All other entries there have longer names.
+        // Handles are at `.glusterfs/xx/yy/<gfid>`. All other entries of `.glusterfs` have names
+        // longer than two characters.
         for dir in below(PRIVATE)?.iter().filter(|x| x.len() == PRIVATE.len() + 3) {
             for handle in
                 below(dir)?.iter().map(|dir| below(dir)).collect::<Result<Vec<_>>>()?.concat()
@@ -70,8 +71,9 @@ impl Store {
         Ok(found)
     }
 
-    /// Looks up a name. A file that was created directly on the brick gets the gfid `fresh` and a
-    /// handle. If `fresh` is nil, the lookup of such a file fails with ENODATA.
+    /// Looks up a name. If the file was created directly on the brick and has no gfid, it gets a
+    /// handle and the gfid in the `fresh` argument. If `fresh` is nil, the lookup of such a file
+    /// fails with ENODATA.
     pub fn lookup(&self, parent: Gfid, name: &[u8], fresh: Gfid) -> Result<Inode> {
         let place = self
             .entry(parent, name)
@@ -103,7 +105,7 @@ impl Store {
     pub fn stat(&self, gfid: Gfid) -> Result<Inode> {
         let (mut place, mut stat) = self.opened(gfid)?.opened()?;
         if stat.st_nlink == 0 {
-            // The cached descriptor is of a file that was deleted directly on the brick.
+            // The cached descriptor belongs to a file that was deleted directly on the brick.
             self.forget(gfid);
             (place, stat) = self.inode(gfid)?.opened()?;
         }
@@ -209,7 +211,8 @@ impl Store {
         Ok(iatt)
     }
 
-    /// Sets or removes a file's migration marker. `promote` also removes its link-to attribute.
+    /// Sets or removes a file's migration marker. If `promote` is true, also removes the file's
+    /// link-to attribute.
     pub(in crate::volume::brick) fn mark(
         &self,
         gfid: Gfid,
@@ -239,7 +242,7 @@ impl Store {
             let dir = self.below(format!("{top}/{}", String::from_utf8_lossy(&dir.name)));
             let names = self.list(&dir)?.into_iter().map(|entry| entry.name);
             let gfids = names.filter_map(|name| Gfid::parse(std::str::from_utf8(&name).ok()?));
-            // A directory's handle is a symlink with a single link.
+            // Skip directories, whose handles are symlinks with a link count of one.
             found.extend(
                 gfids.filter(|gfid| self.handle(*gfid).stat().is_ok_and(|s| s.st_nlink > 1)),
             );

@@ -1,10 +1,12 @@
 //! The brick's storage: plain files in one directory, plus the volume's metadata.
 //!
 //! * Every inode stores its gfid and has a **handle** under `.glusterfs/xx/yy/`. A file's handle is
-//!   a hard link. A directory's handle is a symlink that names its parent and itself. All access by
-//!   gfid goes through handles, and recently used directories stay open.
-//! * A new file is created at its handle, gets its attributes there, and is then linked to its
-//!   name. A crash in between leaves an unreachable handle, never a file without a gfid.
+//!   a hard link. A directory's handle is a symlink whose target consists of the parent's handle
+//!   and the directory's name. All access by gfid goes through handles, and recently used
+//!   directories stay open.
+//! * A new file is created under its handle's path, gets its attributes there, and is then linked
+//!   to its visible name. A crash in between leaves an unreachable handle, never a file without a
+//!   gfid.
 //! * Symlinks and special files cannot have `user.*` attributes. Their gfid is found through the
 //!   inode number of their handle, and they have no other extended attributes.
 

@@ -44,7 +44,8 @@ pub(super) struct Quota {
 
 #[derive(Debug)]
 struct Usage {
-    /// The last measured usage plus all bytes written since, which overestimates overwrites.
+    /// The last measured usage plus all bytes written since. This overestimates the usage if
+    /// existing data was overwritten.
     bytes: u64,
     /// When the next measurement is due. Measuring walks the disk, so a large disk is measured less
     /// often.

@@ -3,8 +3,8 @@
 //!
 //! A directory is cached as a whole, once it has been listed or has had enough lookups to justify
 //! the cost of a listing. The client's own changes update the cache. No other client can change
-//! anything while the lease lasts, and the cache is emptied when the lease ends. Directories also
-//! expire after about a second, so that changes made directly on a brick become visible.
+//! anything while the lease lasts, and the cache is emptied when the lease ends. Cached directories
+//! also expire after about a second, so that changes made directly on a brick become visible.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
@@ -34,7 +34,7 @@ const BATCH: usize = 64;
 
 #[derive(Default)]
 pub(super) struct Cache {
-    /// `started` and `ended` count the changes that have started and ended.
+    /// The number of changes that have started. The field `ended` counts those that have ended.
     started: AtomicU64,
     ended: AtomicU64,
     state: Mutex<State>,
@@ -44,7 +44,8 @@ pub(super) struct Cache {
 struct State {
     lease: Option<u64>,
     dirs: HashMap<Gfid, Dir>,
-    /// Each inode, with the cached directory whose lifetime it shares.
+    /// Each cached inode, with the gfid of a cached directory. The inode expires when that
+    /// directory does.
     inodes: HashMap<Gfid, (Gfid, Inode)>,
     data: HashMap<Gfid, Bytes>,
     /// The number of lookups in each directory that is not cached.
@@ -56,7 +57,8 @@ struct Dir {
     names: HashMap<Bytes, Gfid>,
     /// The times in milliseconds between which the directory is valid.
     valid: std::ops::Range<i64>,
-    /// The number of reads of small files that remain until their data is prefetched.
+    /// The number of further reads of small files after which the directory's small files are
+    /// prefetched.
     reads_left: Option<u64>,
 }
 
@@ -188,7 +190,8 @@ impl Drop for Change<'_> {
 /// A request whose answer may be cached if the lease lasts and no change overlaps it.
 pub(super) struct Fill<'a> {
     set: &'a Set,
-    /// The lease and the number of started changes before the request.
+    /// The lease's number and the count of started changes, both recorded before the request was
+    /// sent.
     before: Option<(u64, u64)>,
 }
 
@@ -228,7 +231,8 @@ impl Fill<'_> {
             |entry: &Entry| entry.inode.as_ref().map_or_else(Gfid::default, |inode| inode.gfid);
         let dir = Dir {
             names: entries.iter().map(|entry| (entry.name.clone(), gfid_of(entry))).collect(),
-            // A large directory lasts longer, which keeps the cost of refreshing it per lookup low.
+            // A large directory stays cached longer, so that the cost of listing it again is spread
+            // over more lookups.
             valid: now..now + 1000 + entries.len() as i64,
             reads_left: (bytes <= MAX_DATA).then_some(4 + (bytes >> 20) * 2),
         };
@@ -238,7 +242,8 @@ impl Fill<'_> {
 }
 
 impl Set {
-    /// Returns the cache if there is a lease. It is emptied first if the lease was interrupted.
+    /// Returns the cache if there is a lease. The cache is emptied first if the lease was
+    /// interrupted.
     fn cache(&self) -> Option<MutexGuard<'_, State>> {
         let mut state = self.cache.state.lock();
         let lease = self.wire.lease().filter(|_| self.tuning.stat_prefetch && !self.is_retired());
@@ -297,7 +302,8 @@ impl Set {
         if let Some(data) = state.data.get(&gfid).cloned() {
             let start = usize::try_from(offset).ok()?.min(data.len());
             let end = start.saturating_add(size as usize).min(data.len());
-            // From now on the kernel's page cache has the data.
+            // Drop the data once it has been read to the end, because the kernel's page cache now
+            // has it.
             if end == data.len() {
                 state.data.remove(&gfid);
             }

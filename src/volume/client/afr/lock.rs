@@ -83,7 +83,8 @@ impl Drop for Held<'_> {
             let post_op = post_op.iter().filter(|_| kids.has(*kid)).cloned();
             Call { kid: *kid, epoch: *epoch, fops: post_op.chain(self.unlocks()).collect() }
         };
-        // A brick runs requests in order, so this client's next lock need not wait for an answer.
+        // Do not wait for the answer to the unlock. A brick runs requests in order, so this
+        // client's next lock request runs after the unlock.
         let calls = self.on.iter().map(call).collect();
         if self.is_leased {
             self.set.wire.post_later(calls)
@@ -98,8 +99,8 @@ impl Drop for Held<'_> {
 impl Set {
     /// Takes the locks, in the given order, on every brick that is up.
     ///
-    /// It first tries all bricks in parallel. On a conflict it waits for one brick after the other,
-    /// in a fixed order, so that two clients cannot deadlock.
+    /// The client first tries all bricks in parallel. If there is a conflict, it waits for the
+    /// locks one brick at a time, in a fixed order, so that two clients cannot deadlock.
     ///
     /// # Errors
     /// ENOTCONN without quorum, or ESTALE if a new volume definition has replaced this replica set.
@@ -113,7 +114,7 @@ impl Set {
         }
     }
 
-    /// Takes the locks among this client's threads only.
+    /// Takes the locks locally, which excludes this client's other threads. No brick is contacted.
     pub(super) fn reserve(&self, locks: Vec<Lock>) -> Held<'_> {
         let mut state = self.locks.state.lock();
         let conflicts = |state: &State| {

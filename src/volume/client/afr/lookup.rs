@@ -44,7 +44,7 @@ impl Set {
             return Ok(cached);
         }
         let (up, fill, stat) = (self.ready()?, self.start_fill(), Fop::Stat { gfid });
-        // Under a lease every replica is good, so one is enough.
+        // Under a lease every replica is good, so it is enough to ask one replica.
         if let Some(kid) = self.preferred(gfid, up).filter(|_| self.wire.may_cache())
             && let Ok(found) = self.ask_inode(Kids::one(kid), &stat).swap_remove(kid)
             && found.is_usable()
@@ -63,8 +63,9 @@ impl Set {
         self.combine(&present(&copies), absent(&copies))
     }
 
-    /// Looks up each component of an inode's path when most replicas lack the inode. The lookups
-    /// remove the inode if it was deleted, and otherwise create it on new bricks.
+    /// Looks up each component of an inode's path. It is called when most replicas lack the inode.
+    /// If the inode was deleted, the lookups remove the remaining replicas. Otherwise they create
+    /// the inode on the new bricks.
     fn look_up_path(&self, gfid: Gfid) {
         let Some(path) = self.path_of(gfid) else { return };
         let mut names = path.split(|byte| *byte == b'/').filter(|name| !name.is_empty());
@@ -120,7 +121,8 @@ impl Set {
         self.ask_inode(self.ready().ok()?, &Fop::Stat { gfid }).into_iter().find_map(Result::ok)
     }
 
-    /// Returns the error for an inode that no replica returned: ENOENT if a quorum lacks it.
+    /// Returns the error to report when no replica returned an inode. The error is ENOENT if a
+    /// quorum of bricks reported the inode as missing.
     fn nowhere(&self, copies: &Copies) -> i32 {
         if self.shape.suffices(absent(copies)) {
             return libc::ENOENT;
@@ -132,7 +134,7 @@ impl Set {
     }
 
     /// Handles replicas that disagree on whether a name exists or on its gfid. The parent's pending
-    /// counters decide, and the name is healed if all bricks are up.
+    /// counters determine which replicas are right, and the name is healed if all bricks are up.
     fn resolve_disagreement(
         &self,
         parent: Gfid,
@@ -160,7 +162,8 @@ impl Set {
             trusted.iter().filter_map(|kid| Some(copies[kid].as_ref().ok()?.gfid)).collect();
         gfids.dedup();
         let is_split = !agree && gfids.len() != 1;
-        // Healing waits for the name's lock, so it also resolves a rename that is in progress.
+        // The heal waits for the lock on the name. If the replicas disagree only because a rename
+        // is in progress, the heal therefore waits for that rename to finish.
         if heal() {
             let healed = self.ask_name(up, parent, name);
             if healed.iter().all(Result::is_err) {
@@ -182,8 +185,8 @@ impl Set {
         }
     }
 
-    /// Returns the blame matrix of an inode's replicas, if they form a quorum. `answered` includes
-    /// the bricks that reported the inode as missing.
+    /// Returns the blame matrix of an inode's replicas, provided that they form a quorum. The
+    /// `answered` argument includes the bricks that reported the inode as missing.
     pub(super) fn judge(&self, copies: &[Option<&Inode>], answered: Kids) -> Result<Blames, i32> {
         let blames = Blames::new(&self.shape, copies.iter().copied());
         let absent = answered - blames.present();
@@ -203,7 +206,8 @@ impl Set {
         if good.all(Inode::is_usable) { Ok(()) } else { Err(libc::ESTALE) }
     }
 
-    /// Returns the replicas to read, or the user's choice if the file is in split-brain.
+    /// Returns the replicas that may be read. If the file is in split-brain, returns the replica
+    /// that the user has chosen.
     fn readable_or_chosen(&self, blames: &Blames, gfid: Gfid, kind: Kind) -> Result<Kids, i32> {
         match (blames.readable(kind), self.choices.lock().get(&gfid)) {
             (Err(libc::EIO), Some(kid)) if blames.present().has(*kid) => Ok(Kids::one(*kid)),

@@ -116,7 +116,8 @@ impl Set {
     }
 
     /// Makes all further changes fail with ESTALE, so that they are retried with the new
-    /// definition. Otherwise a change could miss a new replica without blaming it.
+    /// definition. Otherwise a change could skip a newly added replica without marking that replica
+    /// as blamed.
     pub(crate) fn retire(&self) {
         self.retired.store(true, SeqCst);
     }
@@ -125,7 +126,8 @@ impl Set {
         self.retired.load(SeqCst)
     }
 
-    /// Selects the replica that this client reads while a file is in split-brain, or none.
+    /// Selects the replica that this client reads while a file is in split-brain. `None` clears the
+    /// selection.
     pub(crate) fn choose(&self, gfid: Gfid, brick: Option<usize>) {
         let mut choices = self.choices.lock();
         choices.remove(&gfid);

@@ -27,7 +27,8 @@ impl Set {
         self.ask_one(gfid, self.readable(gfid, Kind::Metadata)?, fop).map(|(reply, _)| reply)
     }
 
-    /// Lists a directory from one good replica, or merges all replicas if every one is blamed.
+    /// Lists a directory from one good replica. If every replica is blamed, merges the entries of
+    /// all replicas.
     pub fn readdir(&self, gfid: Gfid, plus: bool) -> Result<Vec<Entry>, i32> {
         let fill = self.start_fill();
         let entries = self.list(gfid, plus)?;
@@ -81,7 +82,8 @@ impl Set {
         }
     }
 
-    /// Runs a fop on one of these bricks, and on the next if that one is lost.
+    /// Runs a fop on one of these bricks. If the connection to that brick is lost, tries the next
+    /// brick.
     pub(crate) fn ask_one(
         &self,
         gfid: Gfid,

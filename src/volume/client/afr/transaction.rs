@@ -1,8 +1,9 @@
 //! Transactions, which change all replicas.
 //!
 //! A transaction locks the replicas, marks them dirty (pre-op) and applies the change in parallel.
-//! Before it reports success, the replicas that succeeded blame those that did not. It then clears
-//! the dirty mark (post-op) and unlocks.
+//! Before the transaction reports success, it updates the pending counters so that the replicas
+//! that succeeded blame those that did not. The transaction then clears the dirty mark (post-op)
+//! and unlocks.
 //!
 //! Under a lease no other client can hold a lock, so the lock, the pre-op and the change share one
 //! round trip (`cluster.eager-lock`).
@@ -43,7 +44,7 @@ impl Set {
         Ok((offset, reply.iatt().ok_or(libc::EIO)?))
     }
 
-    /// Flushes a file to disk on a quorum of replicas. The others are blamed.
+    /// Flushes a file to disk on a quorum of replicas. Any replica that is not flushed is blamed.
     ///
     /// # Errors
     /// ENOTCONN without quorum.
@@ -68,7 +69,8 @@ impl Set {
         self.change_names(parent, name, &fop)?.inode()
     }
 
-    /// Removes a name that is not a directory. `keep` means that this client has the file open.
+    /// Removes a name that is not a directory. The `keep` argument is true if this client has the
+    /// file open.
     pub fn unlink(&self, parent: Gfid, name: &Bytes, keep: bool) -> Result<(), i32> {
         let fop = Fop::Unlink { parent, name: name.clone(), keep, time: self.wire.now() };
         self.change_names(parent, name, &fop).map(drop)
@@ -114,8 +116,8 @@ impl Set {
         self.apply(&mut held, kind, fop, payload).map(|(reply, _)| reply)
     }
 
-    /// Sends the locks and the change in one request. Returns `None` if nothing was changed because
-    /// there is no lease.
+    /// Sends the locks and the change in one request. Returns `None`, without changing anything, if
+    /// the client has no lease.
     fn change_leased(
         &self,
         locks: &[Lock],
@@ -168,8 +170,8 @@ impl Set {
             let blames: Blames = self.judge(&copies, held.kids())?;
             good = good
                 & match kind {
-                    // If all replicas are blamed, their entries will be merged, so any replica will
-                    // do.
+                    // If all replicas of a directory are blamed, self-heal will merge their
+                    // entries, so the change may go to any replica.
                     Kind::Entry if blames.sources(kind).is_empty() => blames.present(),
                     Kind::Entry => blames.sources(kind),
                     Kind::Data | Kind::Metadata => blames.readable(kind)?,
@@ -178,8 +180,8 @@ impl Set {
         Ok(good)
     }
 
-    /// Returns the pre-op. A write always needs one, because it may reach only some replicas if the
-    /// client dies. Entry and metadata changes need one only while a brick is down.
+    /// Returns the pre-op. A write always needs one, because the write may reach only some replicas
+    /// if the client dies. Entry and metadata changes need one only while a brick is down.
     fn pre_op(&self, held: &Held, kind: Kind, fop: &Fop) -> Vec<Fop> {
         let is_write = fop.kind() == Some(Kind::Data) && self.shape.count() > 1;
         let is_needed = is_write || held.kids() != self.shape.all();
@@ -261,8 +263,9 @@ impl Set {
         }
     }
 
-    /// Makes the replicas in `on` blame the others, and returns the replicas that recorded the
-    /// blame. Fails with ENOTCONN unless those replicas form a quorum and include a good replica.
+    /// Makes the replicas that applied the change (the `on` argument) blame the others, and returns
+    /// the replicas that recorded the blame. Fails with ENOTCONN unless those replicas form a
+    /// quorum and include a good replica.
     fn accuse(
         &self,
         held: &Held,
@@ -339,7 +342,8 @@ impl Set {
 }
 
 /// Returns the outcome on each brick. A stale replica may have renamed a different file with the
-/// same name. That counts as a failure, so that both names are healed.
+/// same name. Such a rename counts as a failure on that replica, so that the old name and the new
+/// name are both healed.
 fn outcomes(answers: &[Option<Answer>], good: Kids) -> Vec<Option<Result<(), i32>>> {
     let gfid = |answer: &Option<Answer>| match answer.as_ref()?.last() {
         Ok(Reply::Inode(inode)) => Some(inode.gfid),

@@ -117,7 +117,8 @@ impl Files {
                 };
                 graph.sets[set].change_names(dir, name, &fop).map(drop)
             };
-            // Even a single replica set may hold link-to files from before the volume was shrunk.
+            // With one replica set, try the removal directly. ENOTEMPTY is not final, because the
+            // directory may hold only link-to files from before the volume was shrunk.
             if graph.sets.len() == 1 {
                 match remove(0) {
                     Err(libc::ENOTEMPTY) => {}
@@ -141,8 +142,9 @@ impl Files {
         if self.list(graph, dir, true)?.is_empty() { Ok(()) } else { Err(libc::ENOTEMPTY) }
     }
 
-    /// Renames the directory `moved` on every set by calling `rename_on`, starting with the replica
-    /// set `first`. `replaced` is the directory that has the new name, if any.
+    /// Renames a directory (the `moved` argument) by calling `rename_on` for every replica set,
+    /// starting with the set at index `first`. The `replaced` argument is the existing directory
+    /// with the new name, if any.
     pub(super) fn rename_dir(
         &self,
         graph: &Graph,

@@ -61,7 +61,7 @@ impl Files {
         self.retrying(|graph| {
             if graph.sets.len() == 1 {
                 match self.make_at(graph, 0, (dir, name), &node) {
-                    // The name may belong to a stale link-to file.
+                    // The existing entry may be only a stale link-to file.
                     Err(libc::EEXIST) => {}
                     outcome => return outcome,
                 }
@@ -117,7 +117,8 @@ impl Files {
         })
     }
 
-    /// Removes a name that is not a directory. `keep` means that this client has the file open.
+    /// Removes a name that is not a directory. The `keep` argument is true if this client has the
+    /// file open.
     pub fn unlink(&self, dir: Gfid, name: &Bytes, keep: bool) -> Result<(), i32> {
         self.retrying(|graph| {
             if let [set] = &graph.sets[..] {
@@ -190,12 +191,14 @@ impl Files {
                 return Err(libc::ESTALE);
             }
             let renamed = rename_on(place)?;
-            // The rename has happened, so an error must not cause a retry.
+            // The rename has already happened. Do not return ESTALE from here on, because the
+            // caller would retry the rename.
             let failed = |errno| if errno == libc::ESTALE { libc::ENOTCONN } else { errno };
             if let Some((other, _)) = replaced.filter(|(other, _)| *other != place) {
                 graph.sets[other].unlink(to.0, to.1, keep).map_err(failed)?;
             }
-            // Only link-to files remain under either name, and they are only hints.
+            // Ignore errors: any entries that remain elsewhere under the old or new name are
+            // link-to files, which are only hints.
             let _ = remove_elsewhere(graph, place, to, keep);
             if claim.hashed != place {
                 point(graph, claim.hashed, to, gfid, place).map_err(failed)?;
@@ -211,8 +214,8 @@ impl Files {
     }
 }
 
-/// Locks files, each given with its replica set, against migration. Fails with ESTALE if one has
-/// moved.
+/// Locks files so that they cannot be migrated. Each file is given with the index of its replica
+/// set. Fails with ESTALE if a file has already moved.
 fn lock_files(graph: &Graph, mut files: Vec<(usize, Gfid)>) -> Result<Vec<Held<'_>>, i32> {
     if graph.sets.len() == 1 {
         return Ok(vec![]);

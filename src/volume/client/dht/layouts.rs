@@ -32,7 +32,8 @@ fn ranges(copies: &[Result<Inode, i32>]) -> Layout {
 }
 
 impl Files {
-    /// Returns the layout by which names are placed. With one replica set, that needs no request.
+    /// Returns the layout that decides where a directory's names are placed. If the volume has only
+    /// one replica set, no request is sent.
     pub(super) fn routing(&self, graph: &Graph, dir: Gfid) -> Result<Arc<Layout>, i32> {
         if graph.sets.len() == 1 {
             Ok(Arc::new(Layout(vec![Some(EVERYTHING)])))
@@ -42,7 +43,7 @@ impl Files {
     }
 
     /// Returns a directory's layout. If all replica sets are reachable, it first creates the
-    /// directory on those that lack it and repairs holes and overlaps.
+    /// directory on the sets that lack it, and repairs holes and overlaps in the layout.
     pub fn layout(&self, graph: &Graph, dir: Gfid) -> Result<Arc<Layout>, i32> {
         if let Some(layout) = self.known(graph).layouts.get(&dir) {
             return Ok(layout.clone());
@@ -72,8 +73,8 @@ impl Files {
         self.retrying(|graph| self.layout(graph, Gfid::ROOT).map(drop))
     }
 
-    /// Locks a directory's layout on every replica set. That waits for all creations of names in
-    /// it.
+    /// Locks a directory's layout on every replica set. Taking the lock waits until no name is
+    /// being created in the directory.
     pub(in crate::volume::client) fn lock_layout<'a>(
         &self,
         graph: &'a Graph,
@@ -85,7 +86,8 @@ impl Files {
     }
 
     /// Locks a name on its hashed replica set, so that two clients cannot create it on different
-    /// sets. Fails with ESTALE if the layout has changed. A sole client needs no lock.
+    /// sets. Fails with ESTALE if the layout has changed. No lock is taken if this client holds the
+    /// lease, because it is then the volume's only client.
     pub(super) fn lock_name<'a>(
         &self,
         graph: &'a Graph,
@@ -131,7 +133,8 @@ impl Files {
         if !layout.is_whole() {
             return Err(libc::ENOTCONN);
         }
-        // Keep ranges that already have the right widths, so that all workers agree on them.
+        // Keep the existing ranges if they already have the right widths, so that all rebalance
+        // workers use the same layout.
         let width = |range: &Option<Range>| range.map_or(0, |range| range.stop - range.start);
         let is_close = |(a, b)| width(a).abs_diff(width(b)) as usize <= graph.sets.len();
         if old.is_whole() && old.0.iter().zip(&layout.0).all(is_close) {

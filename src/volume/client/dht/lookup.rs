@@ -53,9 +53,9 @@ impl Files {
         })
     }
 
-    /// Searches for a name, starting with its hashed replica set. If it finds an interrupted
-    /// migration, it finishes or undoes the migration and fails with ESTALE. The caller must not
-    /// hold an inode lock.
+    /// Searches for a name, starting with its hashed replica set. If the search finds an
+    /// interrupted migration, it finishes or undoes the migration and then fails with ESTALE. The
+    /// caller must not hold an inode lock.
     pub(super) fn find(
         &self,
         graph: &Graph,
@@ -153,8 +153,8 @@ impl Files {
 }
 
 /// Returns true if a name that is missing from its hashed replica set cannot exist anywhere else.
-/// That requires that the layout has the volume's commit hash, and that no other client can be in
-/// the middle of a rename.
+/// This is the case if the layout has the volume's commit hash, and no other client can be in the
+/// middle of a rename.
 fn is_complete(layout: &Layout, graph: &Graph) -> bool {
     let commit = Some(graph.volume.commit_hash);
     layout.0.iter().all(|range| range.map(|range| range.commit) == commit)

@@ -3,16 +3,16 @@
 //! The worker locks the file on both replica sets, so writers wait and then follow the file. Its
 //! steps are:
 //!
-//! 1. Copy the file to the target, disguised as a link-to file.
+//! 1. Copy the file to the target. The copy is marked as a link-to file, so clients do not use it.
 //! 2. Mark the source. From now on no client uses either copy without calling [`settle`].
 //! 3. Mark the target as complete. This is the commit point.
 //! 4. Remove the source.
 //! 5. Promote the target to an ordinary file.
 //!
-//! If the worker dies, the next client that meets a marker takes the same locks and finishes the
-//! migration if step 3 happened, or undoes it otherwise. Steps 1 and 2 must reach every replica, so
-//! that a replica which misses step 4 is left with a marked copy and is never mistaken for the
-//! file.
+//! If the worker dies, the next client that finds a marker takes the same locks. That client
+//! finishes the migration if step 3 happened, and undoes it otherwise. Steps 1 and 2 must reach
+//! every replica. Then, if a replica misses step 4, the copy that it keeps is marked and is never
+//! mistaken for the real file.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,8 @@ const TARGET: u8 = b'T';
 /// A file's parent directories and names.
 type Names = BTreeSet<(Gfid, Bytes)>;
 
-/// One end of a migration: a file's lock on one replica set, which may not have the file.
+/// One end (source or target) of a migration: the lock on a file in one replica set. The file may
+/// not exist in that set.
 struct End<'a> {
     set: &'a Set,
     held: Held<'a>,
@@ -130,14 +131,16 @@ pub(super) fn settle(graph: &Graph, gfid: Gfid) -> Result<(), i32> {
     let (ordinary, target) =
         (ends.iter().position(End::is_ordinary_file), ends.iter().position(is_committed));
     let Some(winner) = ordinary.or(target).or(source) else {
-        // Only leftovers are visible. The file was deleted, or its replicas are down.
+        // No replica set has a usable copy, only leftovers of a migration. Either the file was
+        // deleted, or the bricks that hold it are down.
         let is_complete = ends.iter().all(|end| end.held.kids() == end.set.shape.all());
         return Err(if is_complete { libc::ENOENT } else { libc::ENOTCONN });
     };
     let mut winner = ends.remove(winner);
     let rolls_back = ordinary.is_none() && target.is_none();
     if ordinary.is_none() && !rolls_back {
-        // The marker may be on one replica only. Make the commit visible to every quorum first.
+        // The target's marker may be on only one replica. Write it again first, so that every
+        // quorum sees that the migration has committed.
         winner.mark(winner.marker().cloned(), false)?;
     }
     for end in ends.iter_mut().filter(|end| rolls_back || end.marker().is_some()) {
@@ -295,8 +298,9 @@ fn attributes(iatt: &Iatt) -> Change {
     }
 }
 
-/// Moves one name of a symlink or special file. These cannot carry markers, but they have no data
-/// that could change, so a duplicate left by a crash is harmless and the next pass removes it.
+/// Moves one name of a symlink or special file. Such files cannot carry migration markers. They
+/// have no data that could change, however, so a duplicate left by a crash is harmless. The next
+/// rebalance pass removes the duplicate.
 fn move_special(
     source: &End,
     target: &End,
@@ -314,7 +318,8 @@ fn move_special(
         Err(libc::ENOENT) => return Err(libc::EAGAIN),
         Err(errno) => return Err(errno),
     }
-    // Without pending counters, a replica that missed the creation would never be healed.
+    // Check that every replica has the new file. Symlinks and special files have no pending
+    // counters, so a replica that missed the creation would never be healed.
     let copies = target.set.ask_name(target.set.shape.all(), dir, name);
     if !copies.iter().all(|copy| copy.as_ref().is_ok_and(|copy| copy.gfid == gfid)) {
         return Err(libc::EAGAIN);

@@ -62,9 +62,9 @@ impl Files {
         survey
     }
 
-    /// Returns the replica set for a new file whose name hashes to `hashed`. Normally that is
-    /// `hashed` itself. If `hashed` is being removed or is nearly full, returns the replica set
-    /// with the most free space.
+    /// Returns the replica set for a new file. Normally that is the set to which the file's name
+    /// hashes (the `hashed` argument). If that set is being removed or is nearly full, returns the
+    /// replica set with the most free space.
     pub(super) fn placement(&self, graph: &Graph, hashed: usize) -> Result<usize, i32> {
         if graph.sets.len() == 1 {
             return Ok(0);
@@ -81,8 +81,8 @@ impl Files {
             .unwrap_or(hashed))
     }
 
-    /// Returns true if moving a file from `from` to `to` would take it from a set with enough free
-    /// space to one without.
+    /// Returns true if the source replica set (`from`) has enough free space and the target set
+    /// (`to`) does not.
     pub(in crate::volume::client) fn would_crowd(
         &self,
         graph: &Graph,

@@ -27,8 +27,9 @@ pub(super) fn copy(
     finish(set, from.gfid, &from.iatt, sinks).map(|()| copied)
 }
 
-/// Makes the sinks' data equal to the source's and returns the number of bytes copied. Setting the
-/// length first keeps holes sparse. Sinks that are empty need no checksums.
+/// Makes the sinks' data equal to the source's and returns the number of bytes copied. The length
+/// is set first, so that holes in the file stay unallocated. If the sinks are empty, the data is
+/// copied without comparing checksums.
 fn contents(
     set: &Set,
     from: &Inode,

@@ -122,8 +122,8 @@ pub fn settle_name(set: &Set, dir: Gfid, name: &Bytes, choice: Choice) -> Result
     }
 }
 
-/// Creates a missing entry on the brick `to`. The sources blame that brick for the new inode first,
-/// so that its metadata and data are healed next.
+/// Creates a missing entry on the brick with the index `to`. Before that, the sources mark the new
+/// inode as pending for that brick, so that the inode's metadata and data are healed next.
 fn make(
     set: &Set,
     (from, holders): (usize, Kids),
@@ -133,8 +133,8 @@ fn make(
     inode: &Inode,
 ) -> Result<(), i32> {
     let mark = replicate::newborn(&set.shape, inode.gfid, inode.iatt.kind(), Kids::one(to));
-    // Every replica that has the file records the blame, so that no quorum can mistake the empty
-    // file for a good one.
+    // Every replica that has the file records the blame, so that a client never mistakes the new,
+    // empty replica for a good one, whichever quorum it reaches.
     set.wire
         .ask(holders, &[Fop::Xattrop(mark)])
         .iter()

@@ -6,7 +6,8 @@ use crate::volume::replicate::Kids;
 use crate::volume::rpc::{Blob, Change, Fop, Inode};
 use crate::volume::xattr;
 
-/// Copies the metadata of `from`, the replica on the brick `source`.
+/// Copies metadata to the sinks. The `from` argument is the good replica, and `source` is the index
+/// of its brick.
 pub(super) fn copy(set: &Set, source: usize, from: &Inode, sinks: Kids) -> Result<(), i32> {
     let right = xattrs(set, source, from.gfid)?;
     for kid in sinks.iter() {
@@ -16,7 +17,8 @@ pub(super) fn copy(set: &Set, source: usize, from: &Inode, sinks: Kids) -> Resul
     Ok(())
 }
 
-/// Returns the fops that make a sink with the attributes `theirs` equal to the source.
+/// Returns the fops that make a sink's metadata equal to the source's. The `right` argument holds
+/// the source's extended attributes, and `theirs` holds the sink's.
 fn changes(from: &Inode, right: &[(Blob, Blob)], theirs: &[(Blob, Blob)]) -> Vec<Fop> {
     let gfid = from.gfid;
     let is_link = from.iatt.kind() == libc::S_IFLNK;
@@ -36,7 +38,8 @@ fn changes(from: &Inode, right: &[(Blob, Blob)], theirs: &[(Blob, Blob)]) -> Vec
     set.chain(remove).chain([Fop::Setattr { gfid, change }]).collect()
 }
 
-/// Returns the extended attributes that all replicas must share: the users' and those of DHT.
+/// Returns the extended attributes that all replicas must share: those that users set, and those
+/// that DHT sets.
 pub(super) fn xattrs(set: &Set, kid: usize, gfid: Gfid) -> Result<Vec<(Blob, Blob)>, i32> {
     let all = set.wire.ask(Kids::one(kid), &[Fop::Xattrs { gfid, internal: true }])[0]
         .1

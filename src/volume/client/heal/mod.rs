@@ -1,7 +1,7 @@
 //! Performs entry, metadata and data heals, under the same locks as any other change.
 //!
-//! A file stays locked for its whole heal. Unlike in GlusterFS, clients cannot write between
-//! blocks.
+//! A file stays locked for its whole heal. Unlike in GlusterFS, clients cannot write to the file
+//! between the copying of one block and the next.
 
 mod data;
 mod entry;
@@ -65,7 +65,8 @@ pub fn inode(set: &Set, gfid: Gfid, choice: Option<Choice>) -> Result<Healed, i3
     Ok(total)
 }
 
-/// Heals one inode. The caller must heal [`Healed::newborn`]. `choice` resolves a split-brain.
+/// Heals one inode. The caller must then heal the inodes in [`Healed::newborn`]. The `choice`
+/// argument selects the source if the inode is in split-brain.
 pub fn single(set: &Set, gfid: Gfid, choice: Option<Choice>) -> Result<Healed, i32> {
     let up = set.ready_to_heal()?;
     let lock = Lock { domain: Domain::Heal, gfid, name: None };
@@ -148,7 +149,7 @@ fn one_kind(
     Ok(())
 }
 
-/// Returns true if the brick granted the lock that the request began with.
+/// Returns true if the brick granted the lock, which is the first fop of the request.
 fn has(answer: &Answer) -> bool {
     matches!(answer.results.first(), Some(Ok(_)))
 }
@@ -172,7 +173,7 @@ fn contend(set: &Set, lock: &Lock, up: Kids) -> Vec<(usize, Answer)> {
     taken
 }
 
-/// Runs `act` while holding `lock` on every brick in `up`.
+/// Runs `act` while holding `lock` on all the bricks in the `up` argument.
 fn under_lock<T>(
     set: &Set,
     lock: Lock,
@@ -194,9 +195,10 @@ pub(super) fn look(set: &Set, gfid: Gfid, up: Kids) -> Result<Vec<Option<Inode>>
 
 /// Clears the counters of one kind after a heal.
 ///
-/// Every replica stops blaming the healed ones, and the healed ones stop blaming any replica that
-/// is present. Dirty counters are cleared only if all replicas were examined. The values in
-/// `copies` are subtracted, so later increments are kept.
+/// Every replica stops blaming the healed replicas, and the healed replicas stop blaming any
+/// replica that is present. Dirty counters are cleared only if all replicas were examined. The
+/// counters are not set to zero. Instead, the values that were read earlier (in `copies`) are
+/// subtracted, so that any increments since then are kept.
 fn clear(set: &Set, gfid: Gfid, kind: Kind, copies: &[Option<Inode>], healed: Kids) {
     let blames = Blames::new(&set.shape, copies.iter().map(Option::as_ref));
     let here = blames.present();

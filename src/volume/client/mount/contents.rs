@@ -50,8 +50,8 @@ impl Fs {
         Ok(if files.may_cache() { FopenFlags::FOPEN_KEEP_CACHE } else { FopenFlags::empty() })
     }
 
-    /// Clears setuid and setgid after an unprivileged change. The kernel leaves this to the file
-    /// system for `O_TRUNC`.
+    /// Clears setuid and setgid after an unprivileged change. When a file is opened with `O_TRUNC`,
+    /// the kernel expects the file system to clear these bits.
     fn drop_setid_bits(&self, ino: INodeNo, mode: u32) -> Result<(), i32> {
         let bits = libc::S_ISUID | if mode & libc::S_IXGRP != 0 { libc::S_ISGID } else { 0 };
         if mode & bits != 0 {
@@ -65,8 +65,8 @@ impl Fs {
     /// Reports an open or close to the bricks, for `volume status fd` and `volume top`.
     pub(super) fn track(&self, gfid: Gfid, access: Access) {
         let files = &self.0.session.files;
-        // A file may have been migrated since it was opened, and a directory is on every replica
-        // set.
+        // Report a close, or the opening of a directory, to every replica set: a file may have been
+        // migrated since it was opened, and a directory is on every set.
         let sets = match access {
             Access::Open => files.set_of(gfid).into_iter().collect(),
             Access::Close | Access::OpenDir => files.graph().sets.clone(),
@@ -98,8 +98,8 @@ impl Fs {
             Ok(attr) => {
                 self.0.inodes.open(attr.ino.0);
                 self.track(gfid, Access::Open);
-                // A write-only descriptor needs no page cache. Bypassing it also saves the
-                // kernel's request for the file's capabilities.
+                // A write-only descriptor needs no page cache. Bypassing the cache also avoids the
+                // kernel's request for the `security.capability` attribute.
                 let only_writes = flags & libc::O_ACCMODE == libc::O_WRONLY;
                 Ok((
                     attr,

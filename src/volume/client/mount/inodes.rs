@@ -20,7 +20,7 @@ pub struct Known {
     lookups: u64,
     /// The number of open descriptors.
     pub open: u32,
-    /// True if the file was unlinked and the bricks keep it for those descriptors.
+    /// True if the file was unlinked and the bricks keep it until its open descriptors are closed.
     pub kept: bool,
 }
 
@@ -72,7 +72,7 @@ impl Inodes {
         self.with(number, |known| known.open += 1);
     }
 
-    /// Counts a closed descriptor. Returns the inode if that was its last one.
+    /// Counts a closed descriptor. Returns the inode if it has no open descriptors left.
     pub fn close(&self, number: u64) -> Option<Known> {
         self.open.fetch_sub(1, Relaxed);
         let last = |known: &mut Known| {

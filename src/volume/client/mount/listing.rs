@@ -29,9 +29,9 @@ impl Fs {
 
     /// Returns an entry's inode and how long the kernel may cache it.
     ///
-    /// A listing comes from one replica, so an entry is looked up again if that replica may be
-    /// stale or the entry is a directory on several replica sets. An entry in split-brain is listed
-    /// by name only.
+    /// A listing comes from only one replica. An entry is therefore looked up again in two cases:
+    /// if that replica may be stale, or if the entry is a directory that exists on several replica
+    /// sets. An entry in split-brain is listed by name only.
     fn listed(&self, dir: INodeNo, entry: &Entry) -> (Option<Inode>, Duration) {
         let whole = |i: &Inode| !i.iatt.is_dir() || self.0.session.files.graph().sets.len() == 1;
         let clean = |i: &Inode| i.blame.is_empty() && !self.0.buffers.is_dirty(i.gfid);

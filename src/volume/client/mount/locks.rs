@@ -1,9 +1,9 @@
 //! The locks that applications take with fcntl(2) and flock(2).
 //!
 //! A lock is placed on every reachable brick of the volume, not only on the file's own replica set,
-//! so it survives the file's migration. The mount also records its locks, and places them again on
-//! a brick that reconnects. As on NFS, flock(2) locks are whole-file byte-range locks, so the two
-//! kinds conflict with each other.
+//! so the lock survives a migration of the file. The mount also records its locks, and places them
+//! again on a brick that reconnects. As on NFS, flock(2) locks are whole-file byte-range locks, so
+//! the two kinds conflict with each other.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -76,7 +76,8 @@ impl FileLocks {
         Ok(())
     }
 
-    /// Releases all locks on a file whose owner and file handle match `is_closed`.
+    /// Releases the locks on a file for which the `is_closed` closure returns true. The closure
+    /// receives each lock's owner and file handle.
     pub fn release(&self, files: &Files, gfid: Gfid, is_closed: impl Fn(u64, FileHandle) -> bool) {
         let owners: Vec<(u64, FileHandle)> = {
             let held = self.held.lock();
@@ -111,7 +112,7 @@ fn place_everywhere(files: &Files, (gfid, owner): Key, locks: &[FileLock]) {
 }
 
 /// Replaces an owner's locks on every reachable brick, stopping at the first conflict. One brick is
-/// asked before the others, so that one of two competing mounts wins.
+/// asked before the others, so that when two mounts compete, exactly one of them gets the lock.
 fn acquire(files: &Files, (gfid, owner): Key, locks: &[FileLock]) -> Result<(), i32> {
     let (home, fop) =
         (files.set_of(gfid)?, [Fop::SetFileLocks { gfid, owner, locks: locks.into() }]);
@@ -136,7 +137,8 @@ fn acquire(files: &Files, (gfid, owner): Key, locks: &[FileLock]) -> Result<(), 
 }
 
 /// Returns true if a process has a pending signal that it neither blocks nor ignores. The FUSE
-/// library does not pass on interrupt requests, so this is how a waiter notices them.
+/// library does not pass on interrupt requests, so a thread that waits for a lock uses this check
+/// to detect an interrupt.
 fn is_signalled(process: u32) -> bool {
     let mask = |name| sys::signals(process, name).unwrap_or(0);
     (mask("SigPnd:") | mask("ShdPnd:")) & !mask("SigBlk:") & !mask("SigIgn:") != 0

@@ -96,7 +96,8 @@ struct Ttl {
 }
 
 impl Ttl {
-    /// Returns the shorter timeout, for a reply that has one field for both names and attributes.
+    /// Returns the shorter of the two timeouts. It is for replies that use a single timeout for
+    /// both the name and the attributes.
     fn both(self) -> Duration {
         self.attribute.min(self.entry)
     }
@@ -147,8 +148,9 @@ impl Mounted {
 /// Receives each connection's events with its number.
 type Notice = Box<dyn Fn(usize, Word) + Send>;
 
-/// Mounts the volume of the session that `start` creates, and serves it until it is unmounted.
-/// `source` is shown in the mount table, such as `server1:/gv0`. Calls `ready` once it is mounted.
+/// Mounts a volume and serves it until it is unmounted. The `start` closure creates the volume's
+/// session. `source` is shown in the mount table, such as `server1:/gv0`. The `ready` closure is
+/// called once the volume is mounted.
 pub fn serve(
     (point, source, read_only): (&Path, &str, bool),
     start: impl FnOnce(Box<dyn Fn(usize, Word) + Send>) -> io::Result<Arc<Session>>,
@@ -167,7 +169,8 @@ pub(super) fn serve_with(
     let shared: Arc<OnceLock<Arc<Mounted>>> = Arc::default();
     let own = shared.clone();
     let session = start(Box::new(move |connection, word| {
-        // Before the volume is mounted nothing is cached, and a lease must be returned promptly.
+        // Only a `Gone` event waits for the mount to exist. A lease recall must be answered
+        // promptly, and there are no caches to drop before the volume is mounted.
         let mounted = if matches!(word, Word::Gone(_)) { Some(own.wait()) } else { own.get() };
         mounted.into_iter().for_each(|mounted| mounted.on_event(connection, &word));
     }))?;

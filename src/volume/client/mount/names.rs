@@ -121,7 +121,8 @@ impl Fs {
 
     /// Returns a request to create a file for the calling process.
     pub(super) fn node(&self, req: &Request, mode: u32, umask: u32) -> Node {
-        // The umask does not apply if the parent has a default ACL, which only the bricks know.
+        // The umask does not apply if the parent has a default ACL. Only the bricks know whether it
+        // has one, so send them the unmasked mode too.
         let unmasked =
             (Bytes::from_static(UNMASKED_MODE), Bytes::copy_from_slice(&mode.to_be_bytes()));
         Node {

@@ -21,8 +21,8 @@ use crate::volume::xattr::Time;
 const GFID_DIR: u64 = 2;
 const FIRST_META: u64 = 3;
 
-/// The kernel allows a directory only one name, so a directory under `.gfid` gets its usual inode
-/// number with this bit flipped.
+/// The kernel does not allow one directory inode to have two names. A directory that is reached
+/// through `.gfid` therefore gets a separate inode number: its usual number with this bit flipped.
 const ALIAS: u64 = 1 << 62;
 
 pub struct VirtualFiles {

@@ -84,10 +84,11 @@ fn pathinfo(files: &Files, gfid: Gfid) -> Result<Bytes, i32> {
     Ok(text.into())
 }
 
-/// Sets a virtual attribute, or returns `None` if `key` is not one. The value is a client name.
+/// Sets a virtual attribute, or returns `None` if `key` is not one. The value is a brick's AFR
+/// client name, such as `gv0-client-0`.
 ///
-/// `replica.split-brain-choice` makes this mount read that replica, until it is set to `none`.
-/// `replica.split-brain-heal-finalize` heals the other replicas from it.
+/// `replica.split-brain-choice` makes this mount read that replica, until the attribute is set to
+/// `none`. `replica.split-brain-heal-finalize` heals the other replicas from the named replica.
 pub fn set(session: &Session, gfid: Gfid, key: &[u8], value: &[u8]) -> Option<Result<(), i32>> {
     let is_final = match key {
         b"replica.split-brain-choice" => false,

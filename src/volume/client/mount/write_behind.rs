@@ -106,7 +106,8 @@ impl Buffers {
         buffer.map(|buffer| act(&mut buffer.lock())).unwrap_or_default()
     }
 
-    /// Sends a file's buffered data on behalf of a reader. An error is kept for the writer.
+    /// Sends a file's buffered data on behalf of a reader. If sending fails, the error is saved and
+    /// reported to the writer later.
     pub fn drain(&self, gfid: Gfid) {
         self.with(gfid, |buffer| self.send(gfid, buffer, false));
     }

@@ -43,7 +43,8 @@ impl Fs {
         if let Some(value) = virtual_xattrs::get(&self.0.session.files, gfid, &key) {
             return value;
         }
-        // The kernel asks for capabilities on every write, which would cost a round trip each.
+        // The kernel asks for `security.capability` on every write. Answer locally, because asking
+        // the bricks would add a round trip to each write.
         if &key[..] == b"security.capability" || xattr::is_internal(&key) {
             return Err(libc::ENODATA);
         }

@@ -2,9 +2,9 @@
 //!
 //! Clients run the code of the mount, the healer and the rebalance worker, including leases and
 //! caches, over a simulated [`Wire`]. Bricks serve real directories. Exactly one thread runs at a
-//! time: a client that sends a request sleeps until the scheduler has delivered its messages and
-//! picks it again. Between any two steps a brick may crash, a connection may break (before or after
-//! the brick ran the request) and a client may die.
+//! time: a client that sends a request sleeps until the scheduler has delivered the client's
+//! messages and picks that client to run again. Between any two steps a brick may crash, a
+//! connection may break (before or after the brick ran the request) and a client may die.
 
 mod history;
 mod scenario;
@@ -297,8 +297,8 @@ impl Sim {
         }
     }
 
-    /// Runs the tasks until all have ended, each as the client whose number it carries. `faults` is
-    /// called after every delivery. A task's panic is propagated.
+    /// Runs the tasks until all have ended. Each task runs as the client whose number it contains.
+    /// The `faults` closure is called after every message delivery. A task's panic is propagated.
     pub fn run(&self, tasks: Vec<Task>, rng: &mut StdRng, faults: &dyn Fn(&Self, &mut StdRng)) {
         tasks.iter().for_each(|(client, _)| self.state.lock().clients[*client].is_running = true);
         std::thread::scope(|scope| {
@@ -320,8 +320,8 @@ impl Sim {
         });
     }
 
-    /// Takes random steps until no client is running. Returns false if there was a deadlock, which
-    /// it breaks by killing all clients.
+    /// Takes random steps until no client is running. If there is a deadlock, kills all clients to
+    /// break it and returns false.
     fn schedule(&self, rng: &mut StdRng, faults: &dyn Fn(&Self, &mut StdRng)) -> bool {
         let mut is_live = true;
         loop {

@@ -67,7 +67,8 @@ fn operate(sim: &Sim, files: &Files, client: usize, rng: &mut StdRng, history: &
         }
         2..=6 => match read(files, &file) {
             Ok(value) => history.read(&file, value, started, sim.tick()),
-            // The file always exists, so no write explains this value.
+            // The file always exists, so ENOENT is a bug. Record a value that was never written,
+            // which makes the history check fail.
             Err(libc::ENOENT) => history.read(&file, u64::MAX - 1, started, sim.tick()),
             Err(_) => {}
         },
@@ -89,7 +90,8 @@ fn operate(sim: &Sim, files: &Files, client: usize, rng: &mut StdRng, history: &
     }
 }
 
-/// Works as a mount. Mount 1 keeps unmounting, so mount 0 gains and loses its lease and caches.
+/// Runs the workload of one mount. Mount 1 repeatedly unmounts and remounts, which makes mount 0
+/// gain and lose its lease and caches.
 fn mount(sim: &Sim, files: &Files, client: usize, mut rng: StdRng, history: &History) {
     for _ in 0..4 {
         if client == 1 {
@@ -106,7 +108,7 @@ fn mount(sim: &Sim, files: &Files, client: usize, mut rng: StdRng, history: &His
     }
 }
 
-/// Heals everything in the indices, and returns how many inodes that was.
+/// Heals everything in the indices, and returns the number of indexed inodes.
 fn heal_round(files: &Files, choice: Option<Choice>) -> usize {
     let mut count = 0;
     for set in &files.graph().sets {
@@ -207,7 +209,8 @@ fn repair_and_read(seed: u64, sim: &Sim, files: &Files, history: &History) {
     };
     let names = || (0..4).map(|n| format!("n{}-{}", n / 2, n % 2));
     heal_all();
-    // A lookup creates a name on the replicas that missed it when its client died.
+    // If a client died while creating a name, some replicas may lack the name. A lookup creates it
+    // on them.
     names().for_each(|name| _ = exists(files, &name));
     heal_all();
     if files.graph().sets.len() > 1 {
@@ -271,7 +274,8 @@ fn removing_a_replica_set_loses_no_write_and_serves_no_stale_read() {
     seeds(15).for_each(|seed| simulate(seed, volume(3, 6)));
 }
 
-/// Kills the worker one request later in each run, until it finishes before the kill.
+/// Repeats the migration, killing the worker one request later each time, until the worker finishes
+/// before it is killed.
 #[test]
 fn a_worker_that_dies_at_any_point_loses_no_file() {
     for delay in 0.. {

@@ -175,7 +175,8 @@ fn check_removal(
                      or 'commit' to override this behavior)"
                 ),
             )?;
-            // Starting again for the same bricks retries the files that the last run left behind.
+            // Running `remove-brick start` again for the same bricks retries the files that the
+            // last run did not move.
             let is_retry = names_the_decommissioned && !is_moving_files(state, volume);
             refuse_if(volume.is_shrinking() && !is_retry, other_task)?;
             if !is_retry {
