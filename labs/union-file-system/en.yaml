@@ -97,7 +97,7 @@ steps:
       creates the parent directory there. It copies the directory's owner, mode and times, but not
       its contents.
 
-      AUFS only searches upwards, which is why the writable branch goes on top. If no writable
+      AUFS only searches upwards, which is why the writable branch belongs on top. If no writable
       branch is above, the write fails with `Read-only file system` (EROFS).
     says:
       placed: '`{dir}/{new}` was created through MountPoint, and the union chose its branch.'
