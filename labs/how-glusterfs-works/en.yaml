@@ -399,7 +399,7 @@ steps:
         You stopped **glusterd**, the management daemon. The brick process of {victim}, glusterfsd,
         is still running and received the write. Kill the brick instead.
       nothing-missed: >-
-        The brick is down, but the **content** of `{name}` has not changed since then, so the brick
+        The **content** of `{name}` has not changed since the brick went down, so the brick
         has missed no data.
     predict:
       where:

@@ -25,7 +25,7 @@ steps:
     says:
       two: 两个节点都认为自己是 leader，但 term 不同。
       heard-of-it: '{leader} 已不是 leader：它重启过，或者通过尚未切断的链路得知了新 leader。应当用一条命令同时切断所有链路。'
-      other-sides: '{leader} 仍能连通至少两个节点，因此要么仍占多数，要么会得知新 leader。它这一侧最多只能留一个 follower。'
+      other-sides: '{leader} 仍能连通至少两个节点，因此要么仍占多数，要么会得知新 leader。{leader} 所在的一侧最多只能留一个 follower。'
       too-small: 没有任何三个节点彼此连通，因此选不出 leader。请让三个 follower 恢复连通。
       one-way: 你只切断了一个方向。在命令中列出两组节点，才会双向切断。
     predict:

@@ -190,8 +190,8 @@ steps:
   inside:
     title: The container mounts the volume itself
     goal: |
-      Let the container `web` **mount the volume itself** on its `/srv`, and write its host name to
-      `{other}` there.
+      **From inside the container** `web`, mount the volume on `/srv`. Then write the container's
+      host name to `/srv/{other}`.
 
       The mount needs a network and `/dev/fuse`. The container has `/dev/fuse`, but its network
       interface has been removed so that you can see how to configure one.
@@ -284,8 +284,8 @@ steps:
       missed-saw: '{victim} has not missed anything yet.'
       missed-look: '`gluster volume heal gv0 info`'
       whole-server: >-
-        You stopped the whole server {victim}, as in a power failure. This step kills only its
-        brick. Start the server again, then kill the brick.
+        You stopped the whole server {victim}, as in a power failure. In this step, kill only the
+        brick process. Start the server again, then kill the brick.
       wrong-brick: >-
         The brick of another server is down. This step kills only the brick of {victim}, so restart
         the other bricks first.

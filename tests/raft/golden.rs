@@ -175,7 +175,7 @@ impl Scene {
         RequestId { client: ClientId(digit * 10 + rank), serial }
     }
 
-    /// `again FROM TO SERIAL WORDS…`: forwards a request from a client of node FROM to node TO a
+    /// `again FROM TO SERIAL WORDS…`: makes node FROM forward a client's request to node TO a
     /// second time.
     fn again(&mut self, words: &[&str]) -> Fallible<()> {
         let [from, to, serial, words @ ..] = words else {

@@ -26,7 +26,7 @@ own-severity-program = Program error:{ " " }
 own-severity-deviation = Harmless deviation:{ " " }
 own-severity-not_tested = Not tested:{ " " }
 own-deterministic = The node runs in deterministic mode.
-own-wall-clock = The node runs on the wall clock, so failures are recorded but may not repeat.
+own-wall-clock = The node runs on the wall clock, so a failed test is recorded but might not be reproducible.
 own-understood = Recognised { $kinds }. The first log entry has index { $first }.
 
 # Things that could not be tested

@@ -347,8 +347,8 @@ ask-why = In “{ $step }” you were asked: { $ask } What happened in your run,
 # Review flags. Each id ends with the flag's name in the JSON output.
 doubt-unreadable = cannot be graded: { $why }
 doubt-copied = the same run as in { $from }
-doubt-words = shares a passage with { $file }, which both may have quoted: “{ $words }”
-doubt-seed = uses the values of student { $of }: either this is that student's work, or the number was mistyped when joining
+doubt-words = shares a passage with { $file } (both students may have quoted the same source): “{ $words }”
+doubt-seed = uses the values of student { $of }: either this is that student's work, or the student number was mistyped when joining the course
 doubt-edited = { $pages ->
         [one] one evidence record was
        *[other] { $pages } evidence records were

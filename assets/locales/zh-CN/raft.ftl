@@ -38,7 +38,7 @@ redis-cli-seconds = 应为秒数，例如 0.5
 redis-cli-resp3 = 这个 redis-cli 只支持 RESP2；请使用 `HELLO 2`，或改用支持 RESP3 的客户端库
 
 raft-no-leader = CLUSTERDOWN 未能及时选出 leader；请检查是否有过半数节点正在运行且相互连通
-raft-unconfirmed = CLUSTERDOWN 最近已知的 leader { $name } 未能及时确认这次写入；这次写入之后可能生效，也可能丢失
+raft-unconfirmed = CLUSTERDOWN 最近已知的 leader { $name } 未能及时确认这次写入；该写入可能稍后生效，也可能丢失
 raft-no-answer = CLUSTERDOWN 最近已知的 leader { $name } 未能及时响应；请重试
 raft-bad-peer = 格式应为 NAME=ADDRESS:PORT，例如 n2=127.0.0.2:7400
 raft-bad-speed = 速度应在 0.001 到 1 之间
