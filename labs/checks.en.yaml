@@ -6,8 +6,8 @@ one_leader:
   none: 'There is no leader: {roles}.'
   many: 'More than one node considers itself the leader: {leaders}.'
   lonely: >-
-    {leader} considers itself the leader of term {term}, but only {flock} of {nodes} nodes support
-    it.
+    {leader} considers itself the leader of term {term}, but only {flock} of {nodes} nodes follow
+    that leader.
   barred: '{leader} is still the leader (term {term}); another node should take over.'
   look: ''
 no_leader:
@@ -23,12 +23,12 @@ leaders:
 node:
   hoped: '{who} is {wanted}.'
   saw: '{who} is {state}, term {term}.'
-  nobody: No node has that role now.
+  nobody: No node currently has the required role.
   look: ''
 link:
   hoped: The link {from} → {to} is {wanted}.
   saw: The link {from} → {to} is {rule}.
-  look: '`lab status` lists broken links above the nodes.'
+  look: '`lab status` lists the broken links first, then the nodes.'
   halted: A link is {rule}, but this step needs a working network.
 is:
   clear: working
@@ -60,7 +60,7 @@ committed:
   look: '`lab status` shows each node''s commit index, and `lab log n1` shows the log of n1.'
 not_committed:
   hoped: '`{entry}` is in at least {held_by} of the logs, and no node has committed it.'
-  saw: It is in the logs of {has}, and is not committed.
+  saw: The entry is in the logs of {has}, and is not committed.
   committed: '`{entry}` is committed on {knows}.'
   nowhere: No log contains `{entry}`.
   look: '`lab status` shows each node''s commit index, and `lab log n1` shows the log of n1.'
@@ -71,15 +71,15 @@ applied:
 on_disk:
   hoped: The log on the disk of {node} contains `{entry}`.
   hoped_absent: The log on the disk of {node} does not contain `{entry}`.
-  there: It is entry {index} (term {term}) of {node}.
-  absent: '{node} does not have it. Its last entries are: {tail}.'
+  there: The log of {node} has the entry at index {index} (term {term}).
+  absent: '{node} does not have the entry. Its last entries are: {tail}.'
   unreadable: 'The log of {node} cannot be read: {why}'
   look: '`lab log {node}`'
 logs_equal:
   hoped: The logs of {nodes} are identical on disk.
-  equal: They are identical. The last entry is {last}.
+  equal: The logs are identical. The last entry is {last}.
   down: '{node} is not running, so it has missed entries. Start it with `lab start {node}`.'
-  differ: 'They differ: {a} has {a_has}, but {b} has {b_has}.'
+  differ: 'The logs differ: {a} has {a_has}, but {b} has {b_has}.'
   unreadable: 'The log of {node} cannot be read: {why}'
   nobody: There are no nodes.
   look: '`lab log n1`, `lab log n2` …'
@@ -88,7 +88,7 @@ seen:
   all: ''
   spoiled: The expected events occurred, but so did an event that this step forbids.
   part: Only some of the events have occurred so far.
-  none: This has not happened yet.
+  none: The expected events have not occurred yet.
   raft_state: '{who} became a {role} in term {term}.'
   raft_committed: '{who} committed entry {index}.'
   raft_booted: '{who} restarted.'
@@ -100,15 +100,15 @@ client:
   hoped_nobody: A node with the required role receives `{request}`.
   answered: The reply was {answer}.
   failed: 'The request failed: {answer}'
-  nobody: No node has that role yet, so the request was not sent.
+  nobody: No node has the required role yet, so the request was not sent.
   look: '`lab client {node} {request}`'
   look_nobody: ''
 predicted:
   hoped: The question is answered.
-  unanswered: You have not answered it yet.
+  unanswered: You have not answered the question yet.
   open: The result is not known yet.
   right: Your answer was right.
-  wrong: The result was different. Please answer again.
+  wrong: The result differs from your answer. Please answer again.
   look: ''
   early: This step is not finished yet.
   seen: ''
@@ -123,22 +123,22 @@ file:
   hoped_absent: The file {path} does not exist.
   hoped_contains: The file {path} contains "{wanted}".
   hoped_equal: The content of {path} is "{wanted}".
-  there: 'It exists and contains: {content}'
-  absent: It does not exist.
-  unreadable: 'It cannot be read: {why}'
+  there: 'The file exists and contains: {content}'
+  absent: The file does not exist.
+  unreadable: 'The file cannot be read: {why}'
   look: '`{cat}`'
 shell:
   hoped: '`{line}` exits with status {wanted_status}.'
-  ended: 'It exited with status {status} and printed: {output}'
-  unrun: 'It could not be run: {why}'
+  ended: 'The command exited with status {status} and printed: {output}'
+  unrun: 'The command could not be run: {why}'
   look: Run the command in the shell yourself.
 process:
   hoped_up: '{who} is running.'
   hoped_down: '{who} is not running.'
   hoped_paused: '{who} is paused.'
-  up: It is running (PID {pid}).
-  down: 'It is not running: {how}.'
-  paused: It is paused (PID {pid}).
+  up: The process is running (PID {pid}).
+  down: 'The process is not running: {how}.'
+  paused: The process is paused (PID {pid}).
   nobody: This process has never been started.
   halted: >-
     {who} is paused, so every command that needs it will hang. If your shell is hanging, press Esc u
@@ -146,7 +146,7 @@ process:
   gone: '{who} has stopped, but this step needs it.'
   gone_machine: '{who} has stopped, but this step needs it. Start it again.'
   gone_mount: The volume {volume} is no longer mounted on {at}. Mount it again.
-  covered: Another mount on {at} is hiding the volume. Unmount it.
+  covered: Another mount on {at} is hiding the volume. Unmount that other mount.
   removed: '{who} was removed, but this step needs it.'
   stopped: The volume {who} and its bricks were stopped. Start the volume again.
   gone_container: The container {who} has stopped, but this step needs it. Start it again.
@@ -161,14 +161,14 @@ remedy:
   restart: Press `Esc u` to restart the step.
 union:
   hoped: 'A union is mounted on {at}: {wanted}.'
-  saw: Its branches, from the top, are {live} ({live_options}).
+  saw: The union's branches, from the top, are {live} ({live_options}).
   none: No union is mounted on {at}.
   look: '`lab union {at}`'
 served:
   hoped: In {at}, {path} comes from {by}.
   hoped_hidden: '{path} is not visible in {at}.'
-  saw: It comes from {branch}.
-  hidden: No branch provides it.
+  saw: The file comes from {branch}.
+  hidden: No branch provides the file.
   unknown: 'The union cannot be queried: {why}'
   look: '`lab union {at}`'
 mount:
@@ -197,9 +197,9 @@ container:
   hoped_stopped: The container {name} is stopped.
   hoped_absent: There is no container {name}.
   hoped_config: The configuration of {name} has `{key} = {wanted}`.
-  running: It is running.
-  stopped: It is stopped.
-  absent: It does not exist.
+  running: The container is running.
+  stopped: The container is stopped.
+  absent: The container does not exist.
   config: The value of `{key}` is "{value}".
   no_config: /var/lib/lxc/{name}/config cannot be read.
   look: '`lxc-ls -f`'
@@ -215,8 +215,8 @@ returned:
     Welcome back. Part of this step's state could not be saved, so the step starts **from the
     beginning**. Your answers were kept.
   again: >-
-    Welcome back. This step was set up again, and your commands were replayed. The nodes may have
-    other roles now. Your answers were kept.
+    Welcome back. This step was set up again, and your commands were replayed. The nodes' roles
+    might have changed. Your answers were kept.
   redone: >-
     Welcome back. Part of this step's state existed only in memory, so the step was set up again and
     your commands were replayed. Your answers were kept.

@@ -27,15 +27,16 @@ steps:
       Joining the pool gives a server the configuration, but no data. Servers and volumes are
       managed separately, so each volume can use a different set of servers.
     says:
-      writer: The writer has had no errors, and no number is missing from its file.
+      writer: >-
+        The background writer has had no errors, and no number is missing from /mnt/gv0/counter.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not cause
-        an outage.
+        The background writer got an error, which means that the volume was briefly unavailable.
+        This step must not cause an outage.
     predict:
       files:
-        ask: Will server4 store any files of gv0 once it has joined the pool?
+        ask: Will server4 store any files of gv0 after joining the pool?
         options:
           'yes': 'yes'
           'no': 'no'
@@ -44,8 +45,8 @@ steps:
   grow:
     title: Expand the volume
     goal: |
-      Add a brick on server4 to gv0, and **rebalance** the volume, which moves each file to the
-      brick that its name now hashes to. Watch the files move in the diagram.
+      Add a brick on server4 to gv0, and **rebalance** the volume to move each file to the brick
+      that its name now hashes to. Watch the files move in the diagram.
 
       server4 is already in the pool, and the writer is running.
     do:
@@ -66,14 +67,15 @@ steps:
       moved-saw: No file has moved yet.
       moved-look: '`gluster volume rebalance gv0 status`'
       received: The brick of server4 stores some of the files.
-      received-saw: That brick has none of the {fruit} files yet.
+      received-saw: The brick of server4 has none of the {fruit} files yet.
       received-look: '`ssh server4 ls -l /data/brick1/gv0`'
-      writer: The writer has had no errors, and no number is missing from its file.
+      writer: >-
+        The background writer has had no errors, and no number is missing from /mnt/gv0/counter.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not cause
-        an outage.
+        The background writer got an error, which means that the volume was briefly unavailable.
+        This step must not cause an outage.
     predict:
       share:
         ask: How many of the 24 files will the rebalance move?
@@ -99,8 +101,8 @@ steps:
       - The old brick leaves the volume immediately. Where else are the files stored?
     debrief: >-
       `replace-brick` swaps in an empty brick and marks it as out of date. The self-heal daemon then
-      fills it from the other two replicas. Those two are a majority, so the volume keeps serving
-      clients. The same command replaces a failed disk.
+      fills the new brick from the other two replicas. Those two replicas are a majority, so the
+      volume keeps serving clients. `replace-brick` is also the way to replace a failed disk.
     says:
       replaced: gv0 has three running bricks, and one of them is on server4.
       replaced-saw: The brick has not been replaced yet.
@@ -108,20 +110,21 @@ steps:
       healed: The new brick has all 24 files.
       healed-saw: Some files have not been copied yet.
       healed-look: '`gluster volume heal gv0 info`'
-      writer: The writer has had no errors, and no number is missing from its file.
+      writer: >-
+        The background writer has had no errors, and no number is missing from /mnt/gv0/counter.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not cause
-        an outage.
+        The background writer got an error, which means that the volume was briefly unavailable.
+        This step must not cause an outage.
     predict:
       source:
         ask: Where does the new brick get its files from?
         options:
-          old-brick: from the brick that it replaces
+          old-brick: from the old brick
           replicas: from the other two replicas
           client: from the client's cache
-        against: The command must also work when the old disk has failed.
+        against: '`replace-brick` must also work when the old brick''s disk has failed.'
         because: >-
           The old brick is removed immediately, and self-healing copies from the remaining replicas.
 
@@ -141,9 +144,9 @@ steps:
     hints:
       - '`start` takes the brick''s hash range away and runs a rebalance.'
     debrief: |
-      `remove-brick … start` gave the brick's hash range to the other bricks and moved its files
-      there. `commit` then removed the empty brick. Before you commit, `stop` can cancel the
-      removal.
+      `remove-brick … start` gave the hash range of server4's brick to the other bricks, and moved
+      that brick's files to them. `commit` then removed the empty brick. Before you commit, `stop`
+      can cancel the removal.
 
       `remove-brick … force` skips the migration, so the brick's files disappear from the volume.
     says:
@@ -153,19 +156,20 @@ steps:
       forced: >-
         The brick was removed before its files had moved, so those files are missing from the
         volume. Use `start`, wait, and then `commit`.
-      writer: The writer has had no errors, and no number is missing from its file.
+      writer: >-
+        The background writer has had no errors, and no number is missing from /mnt/gv0/counter.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not cause
-        an outage.
+        The background writer got an error, which means that the volume was briefly unavailable.
+        This step must not cause an outage.
     predict:
       files:
         ask: After `start` and `commit`, where are the files that server4 stored?
         options:
           lost: they are no longer on the volume
           moved: on the other three bricks
-        because: '`start` moves them before `commit` removes the brick.'
+        because: '`start` moves the files before `commit` removes the brick.'
 
   remove-server:
     title: Remove the server
@@ -186,12 +190,13 @@ steps:
       left: server4 is running but has left the pool, and the other servers are connected.
       left-saw: server4 is still a member, or a server is down.
       left-look: '`gluster pool list`'
-      writer: The writer has had no errors, and no number is missing from its file.
+      writer: >-
+        The background writer has had no errors, and no number is missing from /mnt/gv0/counter.
       writer-saw: A write failed, or /mnt/gv0/counter is incomplete.
       writer-look: '`tail /srv/writer/errors /mnt/gv0/counter`'
       writer-failed: >-
-        The writer got an error, so the volume was unavailable for a while. This step must not cause
-        an outage.
+        The background writer got an error, which means that the volume was briefly unavailable.
+        This step must not cause an outage.
     predict:
       busy:
         ask: Can a server leave the pool while it has a brick of a volume?
@@ -213,11 +218,11 @@ steps:
     hints:
       - glusterd notifies bricks and clients whenever a volume's configuration changes.
     debrief: |
-      The option took effect immediately, without a remount, and so did the reset.
-      `gluster volume get gv0 all` lists all options, and `gluster volume info gv0` lists those that
-      you have changed.
+      Setting and resetting the option both took effect immediately, without a remount.
+      `gluster volume get gv0 all` lists all options, and `gluster volume info gv0` lists the
+      options that you have changed.
 
-      Unlike the earlier steps, this one affected the writer, because the option is meant to block
+      Unlike the earlier steps, this step affected the writer, because the option is meant to block
       writes.
     says:
       refused: The writer got the error "Read-only file system".
@@ -227,7 +232,7 @@ steps:
       writable-look: '`gluster volume get gv0 features.read-only`'
     predict:
       remount:
-        ask: Do clients have to mount the volume again before the option affects them?
+        ask: Do clients have to mount the volume again before a changed option takes effect?
         options:
           'yes': 'yes'
           'no': 'no'

@@ -6,7 +6,7 @@ about: |
   You will build a GlusterFS **volume**, a file system that spans three servers and keeps three
   copies of every file. Each server stores its copy in a directory called a **brick**. You then kill
   a brick to find out whether reads and writes continue, how the brick catches up, and what happens
-  when a second one fails. Finally, you cause and resolve a **split-brain** on a volume with two
+  when a second brick fails. Finally, you cause and resolve a **split-brain** on a volume with two
   copies.
 
   Your shell is on server1, and `ssh server2 COMMAND` runs a command on server2.
@@ -15,10 +15,10 @@ steps:
   pool:
     title: Three servers, one pool
     goal: |
-      Add server2 and server3 to the **pool** of server1, where your shell is.
+      Add server2 and server3 to the **pool** of server1. Your shell is on server1.
 
       A pool is a group of servers that trust each other and can share volumes. The management
-      daemon, glusterd, is already running on all three.
+      daemon, glusterd, is already running on all three servers.
     do:
       - Add server2.
       - Add server3.
@@ -63,10 +63,11 @@ steps:
     debrief: |
       `gluster volume info gv0` shows `1 x 3 = 3`: one replica set of three bricks. Each brick has
       its own process, **glusterfsd**, and each server runs a self-heal daemon. glusterd only
-      manages the volume; no file data passes through it.
+      manages the volume and never handles file data.
 
       Why not use two copies? If two servers lose contact, neither has a majority. They must either
-      both stop, or risk accepting conflicting writes. The last two steps show this.
+      both stop, or risk accepting conflicting writes. The last two steps of this lab show such a
+      conflict.
     says:
       replica: gv0 is a volume with three replicas (1 x 3 = 3).
       replica-saw: gv0 does not exist, or has a different layout.
@@ -96,8 +97,8 @@ steps:
         because: Every file is stored on all three bricks, so the capacity is that of one brick.
       survives:
         ask: How many servers can fail while the volume stays readable **and** writable?
-        against: A write needs a majority of the three copies. Count how many would be left.
-        because: A write needs two of the three copies, so one server may fail.
+        against: A write needs a majority of the three copies. Count how many copies would be left.
+        because: A write needs two of the three copies, so the volume tolerates one failed server.
 
   mount:
     title: Mount the volume and write a file
@@ -111,13 +112,13 @@ steps:
       - Write to /mnt/gv0, not to /data/brick1/gv0.
     debrief: |
       The server in the mount command only supplies the volume's configuration. After that, **the
-      client talks directly to all three bricks**, and it is the client that makes the copies.
+      client talks directly to all three bricks**, and the client itself makes the copies.
 
       A brick contains plain files, which you can inspect with `ls` and `cat`. But **never write to
       a brick directly**: the volume does not know about such a change, and does not replicate it.
 
-      *On a real machine*, install `glusterfs-client` to mount a volume. The machine need not be one
-      of the servers.
+      *On a real machine*, install `glusterfs-client` to mount a volume. The client machine does not
+      have to be one of the servers.
     says:
       mounted: The volume is mounted on /mnt/gv0 (fuse.glusterfs).
       mounted-saw: The volume is not mounted on /mnt/gv0.
@@ -127,8 +128,8 @@ steps:
       everywhere-look: >-
         `for s in server1 server2 server3; do ssh $s cat /data/brick1/gv0/{note}; done`
       one-too-high: >-
-        You mounted the volume on /mnt, so it hides the directory /mnt/gv0. Unmount /mnt, then mount
-        on /mnt/gv0.
+        You mounted the volume on /mnt, and that mount hides the directory /mnt/gv0. Unmount /mnt,
+        then mount on /mnt/gv0.
       bound-the-brick: >-
         You mounted **the directory of a brick** on /mnt/gv0, not the volume. Files written there
         stay on this server and have no copies. This is a very common mistake.
@@ -139,7 +140,7 @@ steps:
     predict:
       copies:
         ask: How many bricks will store `{note}`?
-        against: The command that created the volume gave the number of copies.
+        against: The number of copies was set by `replica` when the volume was created.
         because: With replica 3, all three bricks have the same contents.
 
   kill-brick:
@@ -158,29 +159,30 @@ steps:
       - Kill glusterfsd (the brick), not glusterd (the management daemon).
       - In `gluster volume status gv0`, the line for {victim} should show N instead of Y.
     debrief: |
-      One brick is down, but reads and writes continue, because two of three are a majority. To test
-      fault tolerance, you must kill the **brick process**. `systemctl stop glusterd` would prove
-      nothing: it stops only the management daemon, and the brick keeps serving.
+      One brick is down, but reads and writes continue, because two of the three bricks are a
+      majority. To test fault tolerance, you must kill the **brick process**.
+      `systemctl stop glusterd` would prove nothing: it stops only the management daemon, and the
+      brick keeps serving.
 
-      {victim} missed your write, and the other two bricks have recorded that. The next step uses
-      these records to repair the brick that is down.
+      {victim} missed your write, and the other two bricks have recorded the missed write. The next
+      step uses these records to repair the brick that is down.
     says:
       missed: The running bricks have recorded what {victim} missed.
       missed-saw: '{victim} has not missed anything yet.'
       missed-look: '`gluster volume heal gv0 info`'
       deleted: '`{note}` was removed from the volume, but this step needs it.'
       whole-server: >-
-        You stopped the whole server {victim}, as in a power failure. This step kills only its
-        brick. Start the server again, then kill the brick.
+        You stopped the whole server {victim}, as in a power failure. In this step, kill only the
+        brick process. Start the server again, then kill the brick.
       wrong-brick: >-
-        The brick of another server is down. This step kills only the brick of {victim}, so restart
-        the other bricks first.
+        The brick of another server is down. In this step, only the brick of {victim} should be
+        down, so restart the other bricks first.
       only-the-manager: >-
         You stopped **glusterd**, the management daemon. The brick process, glusterfsd, is still
         running on {victim} and still receives data. Kill the brick instead.
       nothing-written: >-
-        The brick is down, but you have not written anything since, so fault tolerance is not
-        demonstrated yet.
+        You have not written anything since the brick went down. Write a file to show that the
+        volume tolerates the failure.
     predict:
       works:
         ask: With one brick down, can you still read and write?
@@ -195,7 +197,9 @@ steps:
         options:
           'yes': 'yes'
           'no': 'no'
-        because: 'They are separate processes: glusterd manages, and glusterfsd serves the data.'
+        because: >-
+          The two are separate processes: glusterd manages the volume, and glusterfsd serves the
+          data.
 
   heal:
     title: Self-healing
@@ -203,11 +207,11 @@ steps:
       Start the brick of {victim} again, and watch it catch up.
 
       The brick missed the file `{during}` while it was down. Do not copy anything yourself: the
-      self-heal daemon does that.
+      self-heal daemon copies the file.
     do:
       - >-
-        While the brick is still down, list the entries that need healing. `/` is the directory that
-        lacks the new file.
+        While the brick is still down, list the entries that need healing. `/` is listed because
+        that directory lacks the new file on one brick.
       - Start the missing bricks.
       - Once {during} is healed, confirm that each brick lists 0 entries.
       - List the brick of {victim}.
@@ -215,10 +219,10 @@ steps:
       - Which bricks list entries in `heal info`?
       - Healing starts by itself within a few seconds.
     debrief: |
-      When a write misses a brick, the client records this on the bricks where it **succeeded**: in
-      the file's attribute `trusted.afr.gv0-client-N`, and in an index. When the brick returns, the
-      self-heal daemon reads that index, copies each listed file from a good replica, and clears the
-      records. Healing is thus incremental and runs in the background.
+      When a write misses a brick, the client records the missed write on the bricks where the write
+      **succeeded**: in the file's attribute `trusted.afr.gv0-client-N`, and in an index. When the
+      brick returns, the self-heal daemon reads that index, copies each listed file from a good
+      replica, and clears the records. Healing is thus incremental and runs in the background.
 
       You have now demonstrated fault tolerance: the volume kept working during a failure, and
       repaired itself afterwards.
@@ -235,25 +239,28 @@ steps:
         to heal. Just start the brick instead.
     predict:
       knows:
-        ask: Where are the writes that {victim} missed recorded?
+        ask: Where does GlusterFS record the writes that {victim} missed?
         options:
           survivors: on the two bricks that kept running
           victim: on the brick that was down
           nobody: nowhere; all files must be compared
         against: A brick can only record a write that it received.
         because: >-
-          A brick that is down cannot record anything, so the bricks that took the write record it.
+          A brick that is down cannot record anything, so the bricks that received the write keep
+          the record.
 
   quorum:
     title: Losing the quorum
     goal: Kill **two** of the three bricks. What can you still do with the volume?
     do:
       - Kill one brick.
-      - Kill a second one.
+      - Kill a second brick.
       - Try to read.
       - Try to write.
     hints:
-      - The remaining brick has a complete copy, but how can it know that its copy is the newest?
+      - >-
+        The remaining brick has a complete copy, but how can the client know that this copy is the
+        newest?
       - 'The volume needs a **quorum**: a majority of two out of three.'
     debrief: |
       One copy is not a majority (a **quorum**), so the volume stops serving and reports
@@ -262,7 +269,7 @@ steps:
 
       The reason is the same as in Raft: if a minority accepted writes, the copies could diverge.
       Volumes with three replicas use `cluster.quorum-type auto` by default. Volumes with two
-      replicas do not, and the next step shows the consequence.
+      replicas have no quorum by default, and the next step shows the consequence.
     says:
       refused: Reading {note} fails with "Transport endpoint is not connected".
       refused-saw: Reading does not fail with that error yet.
@@ -272,14 +279,15 @@ steps:
       two-down-look: '`gluster volume status gv0`'
       all-down: >-
         All three bricks are down, so nothing can work. Start them again, then kill only two.
-      one-down: Only one brick is down, and the other two are still a majority. Kill a second one.
+      one-down: Only one brick is down, and the other two are still a majority. Kill a second brick.
     predict:
       read:
         ask: With only one brick left, can the volume be read?
         options:
           'yes': 'yes'
           'no': 'no'
-        because: Without a majority, the client cannot know whether this copy is the newest.
+        because: >-
+          Without a majority, the client cannot know whether the remaining copy is the newest.
       write:
         ask: With only one brick left, can the volume be written?
         options:
@@ -290,8 +298,8 @@ steps:
   split-brain:
     title: Cause a split-brain
     goal: |
-      Make server1 and server2 fail **in turn**, and write to `{note}` during each failure, while
-      only one server is running.
+      Stop server1 and server2 **one at a time**. Each time, write to `{note}` while only the other
+      server is running.
 
       A volume with three replicas would refuse these writes. This step therefore uses gv1, which
       has only two replicas. gv1 is mounted on /mnt/gv1, and `{note}` contains 0.
@@ -305,10 +313,10 @@ steps:
       - Once the conflict is detected, remount to clear the client's cache.
       - Read the file.
     hints:
-      - Each server has recorded that the other one missed a write. Which of them is right?
+      - Each server has recorded that the other one missed a write. Which server is right?
       - >-
-        The two bricks must not run at the same time between the writes, or self-healing repairs the
-        file first.
+        Between the two writes, never let both bricks run at once. Otherwise self-healing repairs
+        the file before a conflict can arise.
     debrief: |
       Each copy has a write that the other lacks, and each **marks the other as out of date**. This
       is a **split-brain**. GlusterFS does not guess which copy is right: reading fails with
@@ -324,15 +332,16 @@ steps:
       refused-saw: Reading does not fail with that error yet.
       refused-look: '`cat /mnt/gv1/{note}`'
       deleted: >-
-        `{note}` is no longer on the volume, and a new file would not have its record of missed
-        writes. If you only renamed it, rename it back.
+        `{note}` is no longer on the volume, and a new file would lack the original's record of
+        missed writes. If you only renamed the file, restore its name.
       healed-between: >-
         Both servers were running at the same time, so the missed write was healed. The server that
         received the write must stop **before** the other one returns. Try again.
       both-down: Both servers are down, so no write can succeed. Start one of them, then write.
       server1-next: >-
-        Both servers are down, and only server2 has your write. Now start server1, which missed it.
-      server1-first: Only server2 has your write, because server1 missed it. Now stop server2.
+        Both servers are down, and only server2 has your write. Now start server1, which missed the
+        write.
+      server1-first: server1 missed your write, so only server2 has it. Now stop server2.
     predict:
       reads:
         ask: When both servers are running again, what does `cat /mnt/gv1/{note}` return?
@@ -346,10 +355,10 @@ steps:
   resolve:
     title: Resolve the split-brain
     goal: |
-      Decide which copy of `{note}` to keep: choose the one that was **modified last**.
+      Decide which copy of `{note}` to keep: choose the copy that was **modified last**.
 
       gv1 has been recreated with `{note}` in split-brain. server1 has {n}, which was written first,
-      and server2 has {m}. Self-healing cannot repair this.
+      and server2 has {m}. Self-healing cannot resolve the conflict.
     do:
       - Choose the copy by its modification time.
       - Read the file.
@@ -362,7 +371,8 @@ steps:
     debrief: >-
       One copy is kept and the other is overwritten, so **resolving a split-brain always loses a
       write**. The only real solution is prevention: use three replicas, or two and an arbiter, so
-      that a minority refuses writes. Raft requires a majority for the same reason.
+      that a minority of the bricks cannot accept writes. Raft requires a majority for the same
+      reason.
     says:
       deleted: '`{note}` was removed from the volume, so there is nothing to resolve.'
       zero: gv1 has no split-brain, and nothing needs healing.
@@ -376,7 +386,8 @@ steps:
         The newest copy can no longer be chosen: you kept the older copy, or changed the file
         afterwards. Writing {m} again does not count as healing. Use `latest-mtime`.
       not-by-itself: >-
-        The file is still in split-brain. The self-heal daemon cannot choose a copy, so you have to.
+        The file is still in split-brain. The self-heal daemon cannot choose a copy, so you must
+        choose one.
     predict:
       wins:
         ask: What will {note} contain after you choose latest-mtime?

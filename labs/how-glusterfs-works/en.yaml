@@ -2,14 +2,14 @@ title: How GlusterFS works
 asks: How GlusterFS and AUFS work, what their features are, and how they are used
 explain: >-
   Explain in your own words how GlusterFS works. How does it find a file without a metadata server?
-  Which layers does a write pass through? Then explain how to use it: which commands create, start,
-  mount and expand a volume?
+  Which layers does a write pass through? Then explain how to use GlusterFS: which commands create,
+  start, mount and expand a volume?
 about: |
   GlusterFS combines directories on several servers, called **bricks**, into one file system, called
   a **volume**. No server keeps a list of where the files are. In this lab you examine a running
-  volume to see how that works: the elastic hash, link-to files, gfids, the path of a write, and how
-  replicas record missed writes. In each step you first make a prediction, and then inspect the
-  bricks.
+  volume to see how GlusterFS manages without such a list. The topics are the elastic hash, link-to
+  files, gfids, the path of a write, and how replicas record missed writes. In each step you first
+  make a prediction, and then inspect the bricks.
 
   Your shell is on server1, and `ssh server2 COMMAND` runs a command on server2. GlusterFS stores
   its metadata in extended attributes, which `getfattr` displays.
@@ -33,10 +33,10 @@ steps:
     debrief: |
       The mount shows all the files in one directory: this is the **global namespace**. Each file is
       stored whole on exactly one brick. There is no metadata server and no master, so how does a
-      client know which brick to ask? The next step answers that.
+      client know which brick to ask? The next step answers this question.
 
-      Each file has only one copy here. If a server fails, its files are unavailable until it
-      returns. A distributed volume adds capacity, not fault tolerance.
+      Each file has only one copy here. If a server fails, its files are unavailable until the
+      server returns. A distributed volume adds capacity, not fault tolerance.
     says:
       mounted: The volume is mounted on /mnt/gv0 (fuse.glusterfs).
       mounted-saw: The volume is not mounted on /mnt/gv0.
@@ -55,12 +55,13 @@ steps:
         Nothing is mounted on /mnt/gv0, so you wrote to an ordinary directory of server1. Mount the
         volume before you write.
       put-there: >-
-        A file was written directly into a brick, so two bricks have the same file name. Remove that
-        file.
+        A file was written directly into a brick, so two bricks have the same file name. Remove the
+        file that was written directly.
       into-the-brick: >-
-        All twelve files were written directly into one brick, so clients may not find them. Write
+        All twelve files were written directly into one brick, so clients might not find them. Write
         to /mnt/gv0 instead.
-      too-few: Write all twelve files. With fewer, they could all land on one brick by chance.
+      too-few: >-
+        Write all twelve files. With fewer files, all of them could land on one brick by chance.
     predict:
       share:
         ask: You write twelve files to the mount. How many of them end up on the brick of server1?
@@ -68,7 +69,7 @@ steps:
           all: all twelve
           some: some of them
           none: none
-        against: Compare the three bricks. Is any file on two of them?
+        against: Compare the three bricks. Is any file on two bricks?
         because: Each file's name determines its brick, so each brick gets a share of the files.
 
   hash:
@@ -93,30 +94,36 @@ steps:
     debrief: |
       GlusterFS computes a 32-bit Davies–Meyer hash of the **file name**, and the bricks' ranges
       cover all hash values. Every client therefore computes the same location and asks just one
-      brick. This is the **elastic hash**. There is no central table to overflow, lose or overload.
+      brick. This is the **elastic hash**. There is no central table that could fill up, get lost or
+      become a bottleneck.
 
       Each directory has its own assignment of ranges, called its **layout**, so `index.html` does
       not land on the same brick in every directory. For a temporary name such as `.{name}.x7Qf2a`,
-      only `{name}` is hashed, so the file is on the right brick after it is renamed.
+      only `{name}` is hashed, so the file is already on the right brick when it gets its final
+      name.
 
       *On a real machine*, root can ask the mount for a file's location with
       `getfattr -n trusted.glusterfs.pathinfo -e text /mnt/gv0/{name}`.
     says:
       hashed: '{name} is only on the brick whose range contains its hash.'
-      hashed-saw: The file is not on that brick, or is also on another brick.
+      hashed-saw: The file is not on the brick that its hash selects, or is also on another brick.
       hashed-look: '`lab hash {name} /mnt/gv0`'
       through: '{name} was written through the volume, on /mnt/gv0.'
       through-saw: >-
         The file has not been written through the volume. Writing directly into a brick does not
         count.
       elsewhere: >-
-        {name} is not on the brick that its hash selects. It was written directly to a directory, or
-        it was renamed, which does not move data. Write to /mnt/gv0/{name} instead.
+        {name} is not on the brick that its hash selects. Either the file was written directly into
+        a brick, or it was renamed (renaming does not move data). Write to /mnt/gv0/{name} instead.
     predict:
       where:
         ask: Which server's brick will store `{name}`?
-        against: The name's hash is not in that server's range. See `lab hash {name} /mnt/gv0`.
-        because: That brick's range contains the hash, as `lab hash {name} /mnt/gv0` shows.
+        against: >-
+          The name's hash is not in the range of the server that you chose. See
+          `lab hash {name} /mnt/gv0`.
+        because: >-
+          The range of that server's brick contains the name's hash, as `lab hash {name} /mnt/gv0`
+          shows.
       temporary:
         ask: Does `.{name}.x7Qf2a` belong to the same brick as `{name}`?
         options:
@@ -143,8 +150,8 @@ steps:
     debrief: |
       A new name has a new hash, so clients ask a different brick. But **a rename never moves
       data**. Instead, the new name's brick gets a **link-to file**, an empty file with the mode
-      `---------T`. Its attribute `trusted.glusterfs.dht.linkto` names the brick that has the data.
-      A client follows this pointer, at the cost of one more round trip.
+      `---------T`. The link-to file's attribute `trusted.glusterfs.dht.linkto` names the brick that
+      has the data. A client follows this pointer, at the cost of one more round trip.
 
       The mount never shows link-to files. Link-to files are also created when a brick is full, and
       when the ranges have changed but the files have not moved yet. A `rebalance` moves each file
@@ -156,10 +163,10 @@ steps:
       pointer-saw: There is no link-to file.
       pointer-look: '`ssh server1 ls -l /data/brick1/gv0`'
       other-name: The file is now called {saw:output}, but this step uses the name {note}.old.
-      removed: The file was deleted. This step only renames it.
+      removed: The file was deleted. In this step, you only need to rename the file.
       copied: >-
         You **copied** the file and deleted the original. The copy is a new file on server1, so no
-        pointer is needed. Use `mv` on the mount instead.
+        link-to file is needed. Use `mv` on the mount instead.
       in-the-brick: >-
         You renamed the file directly in the brick of server2. Clients look for `{note}.old` on
         server1, which has no link-to file. Rename the file on /mnt/gv0 instead.
@@ -169,7 +176,7 @@ steps:
         options:
           stay: it stays on server2
           move: it moves to server1
-        because: Moving the data could take hours, while creating a pointer takes one message.
+        because: Moving the data could take hours, while creating a link-to file takes one message.
 
   gfid:
     title: Plain files and .glusterfs
@@ -196,8 +203,8 @@ steps:
       after its gfid. (Directories get a symbolic link.) A brick can thus find a file by its gfid in
       one step, and a rename does not affect clients that have the file open.
 
-      This is also why a file that you delete **directly** from a brick still uses disk space and
-      may come back: its second name remains.
+      If you delete a file **directly** from a brick, its hard link in `.glusterfs` remains. The
+      file therefore still uses disk space, and can even reappear.
     says:
       handle: /srv/handle contains the path of {note}.txt under .glusterfs.
       handle-saw: >-
@@ -205,14 +212,14 @@ steps:
         /data/brick1/gv0/.glusterfs/.
       handle-look: '`cat /srv/handle`'
       the-name: >-
-        That is the file's ordinary name. Its **second** name is its gfid, under
+        You entered the file's ordinary name. Its **second** name is its gfid, under
         /data/brick1/gv0/.glusterfs.
       the-mount: >-
         The mount hides .glusterfs. The second name is on the **brick** of server2, under
         /data/brick1/gv0/.glusterfs.
       another: >-
-        That path exists, but it is a different file: compare the inode numbers with `ls -li`. The
-        path must end with the whole gfid, as in `.glusterfs/a1/b2/a1b2c3d4-…`.
+        The path that you entered belongs to a different file: compare the inode numbers with
+        `ls -li`. The path must end with the whole gfid, as in `.glusterfs/a1/b2/a1b2c3d4-…`.
     predict:
       links:
         ask: How many names (hard links) does the file have on its brick?
@@ -220,7 +227,8 @@ steps:
         because: The file has its ordinary name, and a link under .glusterfs named after its gfid.
       lost:
         ask: >-
-          If you run `rm` on {note}.txt in the brick of server2, is its data removed from that disk?
+          If you run `rm` on {note}.txt in the brick of server2, is the file's data removed from
+          that server's disk?
         options:
           'yes': 'yes'
           'no': 'no'
@@ -247,8 +255,8 @@ steps:
         `rebalance gv0 fix-layout start` only reassigns the ranges. `rebalance gv0 start` also moves
         the files.
     debrief: |
-      At first a new brick gets **no files** in existing directories, because all hash values there
-      are assigned to the old bricks. A rebalance first rewrites the layouts (`fix-layout`), and
+      At first a new brick gets **no files** in existing directories, because their layouts assign
+      all hash values to the old bricks. A rebalance first rewrites the layouts (`fix-layout`), and
       then moves each file whose hash now belongs to another brick. Going from two bricks to three
       moves a third of the files. With `hash mod N`, two thirds would move.
 
@@ -262,14 +270,14 @@ steps:
       moved-saw: No file has moved yet.
       moved-look: '`gluster volume rebalance gv0 status`'
       there: The third brick stores some of the files.
-      there-saw: That brick has none of the {fruit} files.
+      there-saw: The third brick has none of the {fruit} files.
       there-look: '`gluster volume rebalance gv0 status`'
       whole: All 24 files can be read on the mount.
       whole-saw: A file is missing or empty.
       whole-look: '`grep -c . /mnt/gv0/*`'
       made-anew: >-
-        You deleted gv0, which interrupted its users. This step adds a brick **while the volume is
-        running**.
+        You deleted gv0, which interrupted its users. In this step, add a brick **while the volume
+        is running**.
       layout-only: >-
         `fix-layout` reassigned the ranges, so **new** files can go to server3. Now move the
         existing files too.
@@ -291,8 +299,8 @@ steps:
           'yes': 'yes'
           'no': 'no'
         because: >-
-          The management daemon, glusterd, notifies every client of the change, and the clients
-          switch over while running.
+          The management daemon, glusterd, notifies every client of the change, and the clients load
+          the new configuration without a remount.
 
   path:
     title: The path of a write
@@ -300,9 +308,9 @@ steps:
       Create a volume `gv1` with three replicas (copies of each file), and mount it on /mnt/gv1.
       Then follow **one write** to the three disks, at a tenth of normal speed.
 
-      A GlusterFS client is a stack of modules called **translators**. Each has one job: distribute
-      (dht) chooses the location, replicate (afr) makes the copies, and protocol/client sends the
-      requests.
+      A GlusterFS client is a stack of modules called **translators**. Each translator has one job:
+      distribute (dht) chooses the location, replicate (afr) makes the copies, and protocol/client
+      sends the requests.
     do:
       - Create a volume with three replicas.
       - Start it.
@@ -321,14 +329,14 @@ steps:
       **posix**, calls pwrite(2) on a plain file.
 
       The **client** does the distributing and replicating. The server in the mount command only
-      supplies the volume's configuration (the volfile), so it is not a bottleneck, and the mount
-      keeps working if that server fails later.
+      supplies the volume's configuration (the volfile), so that server is not a bottleneck, and the
+      mount keeps working if the server fails later.
     says:
       replica: There is a volume with three replicas (1 x 3 = 3).
-      replica-saw: There is no such volume.
+      replica-saw: No volume has three replicas.
       replica-look: '`gluster volume info`'
       way: A write reached the disks while the world was slowed down.
-      way-saw: There has been no such write yet.
+      way-saw: Nothing has been written at the slower speed yet.
       way-look: Run `lab speed 0.1`, then write.
       too-fast: >-
         You wrote at normal speed, which is too fast to follow. Slow the world down, write again,
@@ -339,8 +347,9 @@ steps:
       marked: >-
         These directories were bricks of a volume that has been deleted. Add `force` to reuse them.
       past-the-volume: >-
-        The file is only on the brick of server1. It bypassed the volume, so no translator copied
-        it. Mount the **volume** with `mount -t glusterfs`, and write there.
+        The file is only on the brick of server1. The write bypassed the volume, so no translator
+        copied the file. Mount the **volume** with `mount -t glusterfs`, and write through that
+        mount.
     predict:
       three:
         ask: Which translator turns one write into three?
@@ -351,7 +360,8 @@ steps:
           posix: storage/posix
         against: One translator chooses the location, one makes copies, one sends, and one stores.
         because: >-
-          It is replicate, also called AFR (automatic file replication). It runs in the client.
+          The replicate translator, also called AFR (automatic file replication), makes the copies.
+          It runs in the client.
       by-server1:
         ask: >-
           The mount command names server1. Does the data for server3 pass through server1's daemons?
@@ -367,8 +377,8 @@ steps:
       Kill the brick of {victim}, change `{name}`, and read what the other two bricks have recorded.
 
       gv1 has three replicas and is mounted on /mnt/gv1. The attribute `trusted.afr.gv1-client-N`
-      counts the changes that brick N has missed (N starts at 0). Its 24 hex digits are three
-      counters of 8 digits each: **data**, **metadata** and **entry**.
+      counts the changes that brick N has missed (N starts at 0). The attribute's 24 hex digits are
+      three counters of 8 digits each: **data**, **metadata** and **entry**.
     do:
       - Kill the brick, and leave it down.
       - Change the file.
@@ -381,18 +391,19 @@ steps:
     debrief: |
       GlusterFS uses neither clocks nor version numbers to find the newest copy. Before a write, the
       replicate translator marks the file as dirty on every brick. Afterwards, each brick that
-      succeeded increments a **pending counter** for each brick that failed. A copy is up to date if
-      no other brick has a nonzero counter for it, so healing need not compare contents.
+      completed the write increments a **pending counter** for each brick that missed it. A brick's
+      copy is up to date if no other brick has a nonzero counter for that brick. Healing therefore
+      does not have to compare contents.
 
       If you run `lab start {victim}`, the self-heal daemon copies the missed data and clears the
       counters. If two copies mark **each other** as out of date, the file is in split-brain. The
       next lab covers healing and split-brain.
     says:
       another-brick: >-
-        The brick of another server is down. This step kills only the brick of {victim}, so restart
-        the other bricks first.
+        The brick of another server is down. In this step, only the brick of {victim} should be
+        down, so restart the other bricks first.
       noted: The two surviving bricks have pending counters for the brick of {victim}.
-      noted-saw: Neither brick has such a counter yet.
+      noted-saw: Neither surviving brick has a pending counter yet.
       noted-look: >-
         `ssh server1 getfattr --absolute-names -d -m trusted.afr -e hex /data/brick2/gv1/{name}`
       only-the-manager: >-
@@ -403,15 +414,15 @@ steps:
         has missed no data.
     predict:
       where:
-        ask: The brick of {victim} misses a write. Which bricks record that?
+        ask: The brick of {victim} misses a write. Which bricks record the missed write?
         options:
           survivors: the two that are running
           victim: the brick of {victim}
           all: all three
         against: A brick can only record a write that it received.
         because: >-
-          Only the bricks that received the write know about it. Each records it on its own copy of
-          the file.
+          Only the bricks that received the write know about it. Each of those bricks stores a
+          pending counter on its own copy of the file.
       counter:
         ask: Which of the three counters is not zero after `echo {m} > {name}`?
         against: The file already existed, and its name and permissions have not changed.

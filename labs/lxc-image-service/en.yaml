@@ -2,12 +2,12 @@ title: A union file system as LXC image service
 asks: Use a union file system to provide images for LXC
 about: |
   Ten containers should not need ten copies of almost the same system. With a union file system,
-  they share **one** read-only image, and each has its own writable layer on top. The directories
-  that a union stacks are called **branches** or layers.
+  they share **one** read-only image, and each container has its own writable layer on top. The
+  directories that a union stacks are called **branches** or layers.
 
-  This lab uses the commands from the homework, plus a few to start and inspect containers. You will
-  also see why two simpler approaches fail: using only a read-only image, and making the image
-  writable.
+  This lab uses the commands from the homework, plus a few more commands to start and inspect
+  containers. You will also see why two simpler approaches fail: using only a read-only image, and
+  making the image writable.
 
 steps:
   image:
@@ -24,14 +24,14 @@ steps:
     hints:
       - '`lxc-ls -f` lists all containers.'
       - >-
-        tar writes the names, owners, modes and contents in a fixed order, without times. sha256sum
-        computes a checksum of that stream.
+        tar writes the names, owners, modes and contents in a fixed order, without timestamps.
+        sha256sum computes a checksum of tar's output.
     debrief: |
       An LXC container consists of a directory, `rootfs`, and a file, `config`. When the container
       starts, `rootfs` becomes its `/`. Because `rootfs` is an ordinary directory, it can also be
       the mount point of a union.
 
-      *On a real machine*, these commands come from the package `lxc`, and `-t debian` first
+      *On a real machine*, the `lxc-*` commands come from the package `lxc`, and `-t debian` first
       downloads a complete Debian system.
     says:
       rootfs: aufstest1/rootfs contains a working system.
@@ -56,7 +56,9 @@ steps:
           image: as a disk image
           packages: as a list of packages
         against: Check with `ls -l /var/lib/lxc/aufstest1`.
-        because: It is the directory /var/lib/lxc/aufstest1/rootfs, which contains ordinary files.
+        because: >-
+          The root file system is the directory /var/lib/lxc/aufstest1/rootfs, which contains
+          ordinary files.
 
   read-only:
     title: 'First attempt: a read-only image alone'
@@ -65,11 +67,11 @@ steps:
       that has the image as its only branch, **read-only**. Then start the container aufstest2, and
       try to write in it.
 
-      aufstest2 uses a copy of aufstest1's configuration with two lines changed. You may change them
-      in an editor.
+      aufstest2 uses a copy of aufstest1's configuration with two lines changed. You can also change
+      those two lines in an editor.
     do:
       - Create the directories for aufstest2.
-      - Mount the image there, read-only.
+      - Mount the image on aufstest2/rootfs, read-only.
       - Copy the configuration, changing the root directory and the name.
       - Start the container.
       - Try to create a file in it.
@@ -80,7 +82,8 @@ steps:
         `lxc.rootfs.path` and `lxc.uts.name`.
     debrief: |
       The container starts and can read, but every write fails with `Read-only file system` (EROFS).
-      It cannot even write a log file, so this is not a usable image service.
+      The container cannot even write a log file, so a read-only image alone is not a usable image
+      service.
 
       The error is not "Permission denied". Root has the permission, but there is **no branch to
       write to**.
@@ -101,16 +104,16 @@ steps:
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       base-writable: >-
         The image was mounted writable, because the first branch is `rw` by default. AUFS has
-        already added its own files to the image, and the container's writes would go there too. Put
-        `=ro` after the branch.
+        already added its own files to the image, and the container's writes would also go into the
+        image. Put `=ro` after the branch.
       config-not-edited: >-
         aufstest2/config still names the root directory of aufstest1. The container therefore
         bypasses the union and writes **directly to the image**. Stop the container, correct the
-        configuration, and start it again.
-      other-name: The root directory in aufstest2/config is right, but the host name is not.
+        configuration, and start the container again.
+      other-name: The root directory in aufstest2/config is right, but the host name is wrong.
       in-the-image: >-
-        A file was added to the image itself, so every container would have it. Remove the file,
-        because the image must not change.
+        A file was added to the image itself, so every container would see that file. Remove the
+        file, because the image must not change.
       old-root: >-
         aufstest2 still uses the root directory that it started with, and does not see later mounts
         or configuration changes. Restart the container, then write again.
@@ -130,7 +133,7 @@ steps:
       Mount the image with `=rw` on `aufstest2/rootfs`, write `/home/{note}` in the container, and
       see what else is affected.
 
-      Another container, aufstest3, is running on the same image with `=ro`. It writes nothing.
+      Another container, aufstest3, is running on the same image with `=ro`, and writes nothing.
     do:
       - Mount the image alone, this time writable.
       - Start the container.
@@ -138,12 +141,12 @@ steps:
       - Compare the checksums.
       - List /home in aufstest3.
     hints:
-      - A write goes to a writable branch, and here that is the image.
+      - A write goes to a writable branch, and here the only writable branch is the image.
       - Nothing was written in aufstest3, but what does its /home contain?
     debrief: |
       The container can write now, but it writes to the **image**. The checksum has changed, and
-      every other container sees the change. If one container damages its system, it damages every
-      container, so a shared image must not be writable.
+      every other container sees the change. If one container damages its system, the damage affects
+      every container, so a shared image must not be writable.
 
       Even the mount itself changed the image: AUFS keeps `.wh..wh.aufs` and a few other internal
       files in each writable branch.
@@ -170,8 +173,8 @@ steps:
           'yes': 'yes'
           'no': 'no'
         because: >-
-          aufstest3 uses the same image. Mounting the image `ro` there does not stop aufstest2 from
-          changing it.
+          aufstest3 uses the same image. The `ro` mount of aufstest3 does not stop aufstest2 from
+          changing the image.
 
   writable-layer:
     title: 'The solution: a writable layer on top'
@@ -194,8 +197,8 @@ steps:
         A container keeps the root directory that it started with. After changing the mount, run
         `lxc-stop` and `lxc-start`.
     debrief: |
-      The new file is in the directory `writable`, and the image's checksum is unchanged. This is
-      what an image service needs.
+      The new file is in the directory `writable`, and the image's checksum is unchanged. An image
+      service needs exactly this: containers can write, and the image stays intact.
 
       Container images work this way in general: the image layers are read-only and shared, and each
       container has one writable layer, which is deleted along with the container. Docker started
@@ -213,14 +216,14 @@ steps:
         restart the step.
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       in-the-image: >-
-        A file was added to the image itself, so every container would have it. Remove the file,
-        because the image must not change.
+        A file was added to the image itself, so every container would see that file. Remove the
+        file, because the image must not change.
       still-read-only: >-
         The union still has only the read-only image. Stop the container and unmount the union, then
-        mount it again with the writable layer leftmost.
+        mount the union again with the writable layer leftmost.
       base-writable: >-
-        The image was mounted writable, so every write changes it. Use `=rw` for the writable layer
-        and `=ro` for the image.
+        The image was mounted writable, so every write changes the image. Use `=rw` for the writable
+        layer and `=ro` for the image.
       other-layers: >-
         The top (leftmost) branch must be `/var/lib/lxc/aufstest2/writable/=rw`, with the image
         below it as `=ro`. With the image on top, writes fail, because AUFS only searches upwards
@@ -260,7 +263,7 @@ steps:
     debrief: >-
       Before a file from the image is changed, AUFS copies **the whole file** to the writable layer
       (copy-up), and changes the copy. The original stays in the image, and other containers still
-      see it.
+      see the original.
     says:
       copied: The writable layer has all the original content of /etc/{gone}.
       copied-saw: >-
@@ -277,7 +280,7 @@ steps:
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       overwritten: >-
         The {gone} in the writable layer lacks the original content. `>` empties a file before
-        writing. Remove this copy, then append with `>>` in the container.
+        writing. Remove the file from the writable layer, then append with `>>` in the container.
       changed-the-image: >-
         You changed the image itself, which affects every container. Change the file inside the
         container instead.
@@ -328,7 +331,7 @@ steps:
           whiteout: .wh.{gone}
           empty: an empty file {gone}
         against: Something has to record that the file in the image is hidden.
-        because: This marker, a whiteout, hides the file in the image.
+        because: The marker .wh.{gone} is a whiteout, which hides the file in the image.
       other:
         ask: Is /etc/{gone} still in the image?
         options:
@@ -354,8 +357,8 @@ steps:
       - The image is shared, but each writable layer belongs to one container.
       - The names in the configuration must differ too. The `sed` command changes them.
     debrief: >-
-      Both containers use one image, which stays unchanged. Each stores its own changes, and neither
-      sees the other's. The same works for any number of containers.
+      Both containers use one image, which stays unchanged. Each container stores its own changes,
+      and neither sees the other's changes. This setup works for any number of containers.
     says:
       hash: The image has not changed (compared with /srv/base.sha256).
       hash-saw: >-
@@ -363,24 +366,27 @@ steps:
         restart the step.
       hash-look: '`ls -lAtr /var/lib/lxc/aufstest1/rootfs`'
       in-the-image: >-
-        A file was added to the image itself, so every container would have it. Remove the file,
-        because the image must not change.
+        A file was added to the image itself, so every container would see that file. Remove the
+        file, because the image must not change.
       layered: The root of aufstest3 is a union of its own writable layer and the read-only image.
-      layered-saw: The root is not such a union, or the writable layer is not on top.
+      layered-saw: >-
+        The root of aufstest3 is not a union of its writable layer and the image, or the writable
+        layer is not on top.
       layered-look: '`lab union /var/lib/lxc/aufstest3/rootfs`'
       copied-layer: >-
         The layer of aufstest3 contains a copy of {note} from aufstest2. A new container starts with
         an empty layer, so remove the file.
       shared-writable: >-
-        Both containers use the same writable layer. Each would see the other's changes, and
-        concurrent writes could corrupt that layer. Unmount, then mount again with
+        Both containers use the same writable layer. Each container would see the other's changes,
+        and concurrent writes could corrupt that layer. Unmount, then mount again with
         `aufstest3/writable/=rw`.
       config-not-edited: >-
-        aufstest3/config still names the root directory of aufstest2, so aufstest3 writes there.
-        Stop the container, correct the configuration, and start it again.
+        aufstest3/config still names the root directory of aufstest2, so aufstest3 writes into that
+        directory. Stop the container, correct the configuration, and start the container again.
       other-name: >-
         The root directory in aufstest3/config is right, but the host name is still aufstest2.
-      put-there: You wrote {other} from the host. Remove it, then write it inside the container.
+      put-there: >-
+        You wrote {other} from the host. Remove the file, then write it again inside the container.
       in-the-other: >-
         `/home/{other}` is in aufstest2, but only aufstest3 should have it. Remove the file from
         aufstest2.
@@ -397,7 +403,7 @@ steps:
           {note} is in the writable layer of aufstest2, and aufstest3 does not use that layer.
 
   space:
-    title: How much space it saves
+    title: How much space a union saves
     goal: |
       Copy the image, aufstest1, to a new container `fullcopy`, and compare the sizes of the copy
       and of aufstest2's writable layer.
@@ -409,21 +415,23 @@ steps:
       - Compare the sizes (in KiB) of the copy and of aufstest2's writable layer.
     hints:
       - A writable layer contains only changed files, new files and whiteouts.
-      - Do not run `du` on the mount point aufstest2/rootfs, because that counts the image too.
+      - >-
+        Do not run `du` on the mount point aufstest2/rootfs, because the result would include the
+        image.
     debrief: |
       Without a union, ten containers need ten full copies. With a union, they need **one image and
       ten small layers**. Creating a container is also faster, because nothing is copied, and shared
       files need to be cached in memory only once.
 
-      A real Debian image has hundreds of megabytes, so the saving is even larger.
+      A real Debian image takes up hundreds of megabytes, so the saving is even larger.
     says:
       of-a-container: >-
         You copied a container that has its own changes. Remove the copy, then copy the image,
         aufstest1.
       image: The container fullcopy was copied from the image, aufstest1.
       in-the-way: >-
-        A directory named fullcopy already exists, but it is not a container. Remove it, because
-        `lxc-copy` creates the directory itself.
+        A directory named fullcopy already exists, but it is not a container. Remove the directory,
+        because `lxc-copy` needs to create it.
       full: The container fullcopy is as large as the image.
       full-saw: There is no full copy yet.
       full-look: '`du -sk /var/lib/lxc/fullcopy/rootfs`'

@@ -10,7 +10,7 @@ about: |
 
   In this lab, five real Raft processes run on your computer. You will see how they elect a leader,
   what happens when the leader fails, and how a write is replicated. Time runs at least 25 times
-  slower than normal, so that you can follow it.
+  slower than normal, so that you can follow each message.
 
 steps:
   meet:
@@ -59,7 +59,7 @@ steps:
       votes.
 
       Most steps start with a new cluster, so earlier writes are gone. The votes that you see now
-      are from the last election: nodes store them on disk.
+      are left from the previous election, because nodes store their votes on disk.
     do:
       - Let time run.
     hints:
@@ -97,13 +97,13 @@ steps:
       - Once {follower:1} is a candidate and {leader} has stepped down, repair the link.
     hints:
       - A heartbeat is an AppendEntries message without any entries.
-      - What does a node need from the others if it believes that the leader has failed?
+      - If a node believes that the leader has failed, what does it need from the other nodes?
     debrief: |
       A follower only **replies**. Only the leader sends AppendEntries, including heartbeats, and
       only candidates send RequestVote.
 
       A follower that hears nothing starts an election in a higher term. The old leader steps down
-      as soon as it sees that term (§5.1), even though it was working correctly.
+      as soon as it sees that term (§5.1), even though the old leader was working correctly.
     says:
       silenced: >-
         A follower gets no heartbeats from {leader}, times out and becomes a candidate. {leader}
@@ -115,8 +115,8 @@ steps:
         You cut the opposite direction, {follower:1} → {leader}, so {follower:1} still receives
         heartbeats.
       leads-no-more: >-
-        {leader} is no longer the leader, so {follower:1} cannot miss its heartbeats. Keep
-        all nodes running, and cut only one link.
+        {leader} is no longer the leader, so it sends no heartbeats that a cut could block. Keep all
+        nodes running, and cut only one link.
       dead: You stopped a node. This step needs all nodes running, with only one link cut.
     predict:
       heartbeats:
@@ -156,7 +156,8 @@ steps:
       leader returns, it sees the higher term and knows that it has been replaced.
     says:
       too-few: Too few nodes are left. An election needs three of the five.
-      only-paused: You paused {leader}, but its process still exists. This step asks you to kill it.
+      only-paused: >-
+        You paused {leader}, but its process still exists. This step asks you to kill the process.
       killed-a-follower: >-
         You killed a follower. The leader, {leader}, still sends heartbeats, so there is no
         election.
@@ -173,16 +174,18 @@ steps:
           at-once: immediately, when the connection breaks
           after-timeout: when their election timer expires
           told: when another node notifies them
-        against: How could they distinguish a failed leader from a network problem?
-        because: A broken connection proves nothing, because the network could be at fault.
+        against: How could the followers distinguish a failed leader from a network problem?
+        because: >-
+          A broken connection does not prove that the leader has failed, because the network could
+          be at fault.
 
   no-majority:
     title: Three of five are down
     goal: |
       Kill three of the five nodes, including the leader, and watch the terms of the other two.
 
-      **Wait** until one of those two has started two elections, then check the step. The check
-      sends a write to see what a client gets, which takes a few seconds.
+      **Wait** until one of those two nodes has started two elections, then check the step. The
+      check takes a few seconds, because it sends a write and waits for the reply.
     do:
       - Kill three processes, then wait.
     hints:
@@ -193,7 +196,7 @@ steps:
       split network could elect its own leader.
 
       Two nodes can never collect three votes, so they keep starting elections, and a client gets an
-      error instead of a false OK. **Raft prefers no answer to a wrong answer.**
+      error instead of a false OK. **Raft would rather give no answer than a wrong one.**
     says:
       three-down: Three nodes are down, and there is no leader.
       three-down-saw: The number of stopped nodes is not three, or there is still a leader.
@@ -205,8 +208,9 @@ steps:
       again-and-again-look: Keep waiting. Each round takes a few seconds.
       still-a-majority: >-
         The remaining nodes are still a majority, and {saw:who} is their leader. Kill that node too.
-      one-sleeps: '{saw:who} is paused, so only one node is running. This step needs two.'
-      one-left: Only one node is left. This step needs two.
+      one-sleeps: >-
+        {saw:who} is paused, so only one node is running. This step needs two running nodes.
+      one-left: Only one node is left. This step needs two running nodes.
       leader-lives: >-
         The leader is still running. It cannot commit anything, but it keeps its role because it has
         seen no higher term. Start one follower again, then kill the leader.
@@ -216,7 +220,7 @@ steps:
         options:
           'yes': 'yes'
           'no': 'no'
-        because: An election needs three votes, and there are only two.
+        because: An election needs three votes, and only two nodes can vote.
 
   split-vote:
     title: A split vote
@@ -224,7 +228,7 @@ steps:
       Cause an election that nobody wins, by starting **three** candidates in the same term.
 
       The old leader is down, four followers are left, and time is frozen. Each candidate votes for
-      itself. How many votes can any of the three get?
+      itself. At most how many votes can one candidate get?
     do:
       - Make the timer of {follower:1} expire.
       - Do the same for {follower:2}.
@@ -232,13 +236,13 @@ steps:
       - Let time run, and watch the terms.
     hints:
       - A node has one vote per term, and three of the four votes are already cast.
-      - After the split vote, nothing happens until a timer expires. That takes a few seconds.
+      - After the split vote, nothing happens until a timer expires. Expect to wait a few seconds.
     debrief: |
       A split vote does no harm. The term ends without a leader, and the next timer to expire starts
       an election in a higher term.
 
-      Each node picks a new random timeout every time, so split votes rarely repeat (§5.2). This is
-      the reason why the timers are random.
+      Each node picks a new random timeout every time, so split votes rarely repeat (§5.2). Avoiding
+      repeated split votes is the purpose of the random timers.
     says:
       split: Several candidates run in one term and none wins. A later term has a leader.
       split-saw: There has not yet been a split vote followed by a successful election.
@@ -273,26 +277,26 @@ steps:
     hints:
       - A node votes for the candidate whose request arrives first.
       - >-
-        A heartbeat carries its term. If that term is at least the candidate's own, the election is
-        over.
+        A heartbeat carries the leader's term. If that term is at least the candidate's own, the
+        election is over.
     debrief: |
       You have now seen all three outcomes for a candidate: it wins, nobody wins, or another node
       wins.
 
-      If a candidate receives an AppendEntries whose term is **at least** its own, it accepts the
-      sender as leader and becomes a follower. If the term is lower, it rejects the message and
-      stays a candidate (§5.2).
+      If a candidate receives an AppendEntries whose term is **at least** as high as its own, the
+      candidate accepts the sender as leader and becomes a follower. If the message's term is lower,
+      the candidate rejects the message and stays a candidate (§5.2).
     says:
       returned: A candidate hears from the leader of its own term and becomes a follower again.
       returned-saw: No candidate has yielded to a winner yet.
       by-hand: While time is frozen, one candidate gets the votes of two other nodes.
-      by-hand-saw: No candidate got two other votes while time was frozen.
+      by-hand-saw: No candidate got the votes of two other nodes while time was frozen.
       no-rival: >-
-        The winner had no rival in its term, or time resumed before it got the votes. Keep time
-        frozen, make two timers expire, and deliver one candidate's requests.
+        The winner had no rival in its term, or time resumed before the winner got its votes. Keep
+        time frozen, make two timers expire, and deliver one candidate's requests.
       one-each: >-
-        Each candidate got one other vote, so neither can win. Deliver both requests of one
-        candidate before those of its rival.
+        Each candidate got one vote besides its own, so neither can win. Deliver one candidate's two
+        vote requests before any of its rival's.
       still-frozen: >-
         Time is still frozen. Once one candidate has the other two nodes' votes, resume time with
         `lab thaw`.
@@ -314,41 +318,43 @@ steps:
       Write to the leader, {leader}, while time is frozen, and deliver the messages one by one.
       Watch which reply commits the entry, and when the client gets its OK.
 
-      A log entry is **committed** when it can no longer be lost. It is **applied** when a node
-      executes it on its data. The paper calls that data the *state machine*.
+      A log entry is **committed** when it can no longer be lost. The entry is **applied** when a
+      node executes the entry's command on its data. The paper calls that data the *state machine*.
     do:
       - Write in the background (`&`), because the reply comes later.
       - Deliver the oldest message. Repeat until the entry is committed.
     hints:
-      - The leader's log counts as one copy. How many more make a majority of five?
+      - The leader's log counts as one copy. How many more copies make a majority of five?
       - 'Deliver two messages per follower: the leader''s request, then the reply.'
     debrief: |
       A write is appended to the leader's log, replicated to a **majority**, committed
       (commitIndex), applied to the state machine (lastApplied), and only then answered.
 
-      It does not matter that some followers lack the entry, because the leader keeps resending it.
-      Followers learn that an entry is committed from the next AppendEntries.
+      It does not matter that some followers lack the entry, because the leader keeps resending the
+      entry. The next AppendEntries informs the followers that the entry is committed.
     says:
       in-order: >-
         While time is frozen, the leader appends an entry, commits it and applies it, in that order.
       in-order-saw: No entry was committed while time was frozen.
       in-order-look: '`lab log {leader}` shows the leader''s log.'
       by-itself: >-
-        Time is running, so the messages arrive too quickly to see which one commits the entry. Keep
-        time frozen in this step.
+        Time is running, so the messages arrive too quickly for you to see which message commits the
+        entry. Keep time frozen in this step.
       shell-waits: >-
         Your shell is waiting for the OK, which cannot arrive while time is frozen. Press Ctrl-C to
         continue; the entry stays in the log.
       on-its-way: >-
-        {saw:who} is not the leader, so it forwards your write to {leader}. That message has to be
-        delivered too. If your shell is waiting, press Ctrl-C first.
+        {saw:who} is not the leader, so it forwards your write to {leader}. You must deliver the
+        forwarded message too. If your shell is waiting, press Ctrl-C first.
     predict:
       copies:
-        ask: When the leader commits the entry, how many copies does it know of, including its own?
+        ask: >-
+          When the leader commits the entry, how many copies of the entry does the leader know of,
+          including its own?
         against: The leader commits as soon as a majority has the entry.
         because: >-
-          The third copy makes a majority, and the leader commits immediately. It does not wait for
-          the other two nodes.
+          The third copy makes a majority, and the leader commits immediately. The leader does not
+          wait for the other two nodes.
       order:
         ask: Which order is correct?
         options:
@@ -374,14 +380,15 @@ steps:
       - The leader tracks how much of the log each follower has.
     debrief: |
       The reply to the client waits for a **majority**, not for the slowest node. The leader keeps
-      resending missing entries to a follower that is behind, **even after it has answered the
-      client**. Receiving the same AppendEntries twice is harmless.
+      resending missing entries to a follower that is behind, **even after the client has its
+      reply**. Receiving the same AppendEntries twice is harmless.
 
-      A client's retry is different, because its first request may have been executed. Repeating
-      `SET` changes nothing, but repeating `INCR` may count twice.
+      A client's retry is not always harmless, because the first request might already have been
+      executed. Repeating `SET` changes nothing, but repeating `INCR` can increment the value twice.
     says:
       retried: >-
-        An entry is lost on its way to a follower. The leader commits it anyway, and resends it.
+        An entry is lost on its way to a follower. The leader commits the entry anyway, and resends
+        it to that follower.
       retried-saw: No lost entry has been committed and resent yet.
       retried-look: '`lab log {follower:1}` shows that follower''s log.'
       nothing-lost: >-
@@ -390,38 +397,42 @@ steps:
         Your shell is waiting for the OK, which cannot arrive while time is frozen. Press Ctrl-C to
         continue; the entry stays in the log.
       on-its-way: >-
-        {saw:who} is not the leader, so it forwards your write to {leader}. That message has to be
-        delivered too. If your shell is waiting, press Ctrl-C first.
+        {saw:who} is not the leader, so it forwards your write to {leader}. You must deliver the
+        forwarded message too. If your shell is waiting, press Ctrl-C first.
       still-frozen: >-
         Time is still frozen. Once you have dropped the message, resume time with `lab thaw`.
     predict:
       waits:
-        ask: One follower lacks the entry. Which nodes must have it before the client gets its OK?
+        ask: >-
+          One follower lacks the entry. Which nodes must have the entry before the client gets its
+          OK?
         options:
           all: all five nodes
           majority: a majority
           slowest: the slowest node
-        against: With that rule, one slow node could stall the whole cluster.
+        against: >-
+          If the leader waited for the nodes that you chose, one slow node could stall the whole
+          cluster.
         because: >-
-          Once a majority has the entry, it is committed and acknowledged. One slow node therefore
-          does not slow down the cluster.
+          The entry is committed and acknowledged as soon as a majority has it. One slow node
+          therefore does not slow down the cluster.
 
   catch-up:
     title: A crashed follower comes back
     goal: |
       Kill the follower {follower:1}, write while it is down, and start it again.
 
-      Watch the follower's log. How does it get the entry that it missed?
+      Watch the follower's log. How does the follower get the entry that it missed?
     do:
       - Kill the follower's process.
-      - Write while it is down.
-      - Start it again, with the same disk.
+      - Write while the follower is down.
+      - Start the follower again, with the same disk.
     hints:
       - Four nodes are still a majority, so writes continue.
       - 'The order matters: kill, write, start.'
     debrief: |
       A node stores its term, vote and log on disk. Its role and commit index are lost in a crash,
-      so it restarts as a follower.
+      so the node restarts as a follower.
 
       Each AppendEntries names the preceding entry (prevLogIndex). If the follower's log does not
       match at that entry, the follower rejects the message, and the leader retries from an earlier
@@ -436,14 +447,15 @@ steps:
         `lab log {follower:1}` shows the follower's log. The order is: kill, write, start.
       written-before: >-
         All nodes were running when you wrote, so none of them missed anything. Kill a follower
-        first, then write, then start it.
+        first, then write, then start the follower again.
       too-few: Too few nodes are left to commit anything. A majority needs three of the five.
       killed-the-leader: >-
-        You killed the leader, so the others must elect a new one first. Then write to a running
-        node.
+        You killed the leader, so the others must elect a new leader. Wait for the election, then
+        write to a running node.
       still-down: '{saw:who} is still down, so it cannot catch up.'
       only-paused: >-
-        You paused {follower:1}. That is not a crash, because its process and memory are intact.
+        You paused {follower:1}. Pausing is not a crash, because the node's process and memory stay
+        intact.
     predict:
       answered:
         ask: Can a write be committed while one follower is down?

@@ -21,12 +21,12 @@ steps:
       one follower.
 
       A cut link drops messages silently, so no node is notified. Watch what the larger side does,
-      and whether {leader} finds out.
+      and whether {leader} notices the partition.
     do:
       - Cut every link between the two sides.
     hints:
-      - The larger side no longer receives heartbeats. How many votes does it have?
-      - No message from the larger side reaches {leader}, so it cannot learn of a newer term.
+      - The larger side no longer receives heartbeats. How many votes can that side cast?
+      - No message from the larger side reaches {leader}, so {leader} cannot learn of a newer term.
     debrief: |
       There are two leaders, but in **different terms**. Raft guarantees at most one leader *per
       term* (Election Safety). The old leader is harmless, because it cannot commit anything without
@@ -42,7 +42,7 @@ steps:
         was not cut yet. Cut all the links with a single command.
       other-sides: >-
         {leader} can still reach at least two other nodes, so it either keeps its majority or hears
-        of the new leader. Leave at most one follower on its side.
+        of the new leader. Leave at most one follower on the same side as {leader}.
       too-small: >-
         No three nodes can reach each other, so no leader can be elected. Reconnect three followers.
       one-way: You cut only one direction. To cut both directions, name two groups of nodes.
@@ -63,7 +63,7 @@ steps:
           both: both sides
           none: neither side
         against: An election needs three votes. Count the nodes on each side.
-        because: An election needs three votes, and only the larger side has them.
+        because: An election needs three votes, and only the larger side has three nodes.
 
   two-writes:
     title: A write on each side
@@ -77,20 +77,20 @@ steps:
       - Write to the new leader.
     hints:
       - >-
-        The old leader also appends the entry to its log, and sends it to the followers that it can
-        reach.
+        The old leader also appends the entry to its log, and sends the entry to every reachable
+        follower.
       - How many nodes are in the minority?
     debrief: |
-      The minority's entry is in two logs but is **not committed**, and its client got no OK. The
-      majority's entry is committed.
+      The minority's entry is in two logs but is **not committed**, and the client that wrote it got
+      no OK. The majority's entry is committed.
 
       The same log index now holds two different entries: the stalled write, and the new leader's
       empty entry (no-op). The two entries have different terms. Note that a timeout is neither
       success nor failure: the client does not know the outcome.
     says:
-      no-ok: The write to {leader:2} is not committed, and its client got no OK.
+      no-ok: The write to {leader:2} is not committed, and the client got no OK.
       hangs: A write to {leader:2} is in two logs, but not in the log of {leader}.
-      hangs-saw: There is no such write yet.
+      hangs-saw: No write to {leader:2} is stalled in the minority's logs yet.
       commits: A write to {leader} is committed.
       commits-saw: '{leader} has not committed a write yet.'
       healed-already: >-
@@ -118,11 +118,11 @@ steps:
       - Repair every link.
     hints:
       - When the two leaders can reach each other again, whose term is higher?
-      - Only an entry that is not committed may be overwritten.
+      - Raft overwrites only entries that are not committed.
     debrief: |
       The old leader sees a higher term and steps down. Its last entry conflicts with the new
-      leader's entry at the same index, so it **deletes the conflicting entries** and copies the new
-      leader's entries (§5.3).
+      leader's entry at the same index, so the old leader **deletes the conflicting entries** and
+      copies the new leader's entries (§5.3).
 
       The deleted entry was never committed and no client got an OK for it, so no guarantee is
       broken. A committed entry is never deleted (Leader Completeness).
@@ -132,8 +132,9 @@ steps:
       overwritten: '{leader:2} deletes its conflicting entries and copies the new leader''s log.'
       overwritten-saw: '{leader:2} has not deleted anything from its log yet.'
       overwritten-look: '`lab log {leader:2}` shows the old leader''s log.'
-      killed-it: You killed {leader:2}. It has to be running to step down.
-      one-way: Only one direction is repaired, so the two leaders still cannot communicate.
+      killed-it: You killed {leader:2}. That node has to be running in order to step down.
+      one-way: >-
+        The links are repaired in only one direction, so the two leaders still cannot communicate.
     predict:
       stays:
         ask: After the network is repaired, is the uncommitted write still in the old leader's log?
@@ -160,17 +161,17 @@ steps:
       messages, and see whether the other nodes vote for that follower.
 
       While the follower is isolated, it receives no heartbeats, so its election timer expires.
-      Cutting its links works too.
+      You can also isolate the follower by cutting its links.
     do:
       - Hold all messages to and from {follower:1}.
       - Write a value that the follower will miss.
       - Once the follower is a candidate, release the messages.
     hints:
       - A RequestVote contains the length of the candidate's log and the term of its last entry.
-      - The candidate has the highest term, but that alone is not enough.
+      - The candidate has the highest term, but a high term alone does not win votes.
     debrief: |
       A voter compares the two logs: first by the **term of the last entry**, and then by **length**
-      (§5.4.1). It rejects a candidate whose log is less up to date than its own.
+      (§5.4.1). The voter rejects a candidate whose log is less up to date than the voter's own.
 
       A committed entry is on a majority, and winning an election takes a majority. The two
       majorities overlap, so a node that lacks a committed entry cannot become the leader. Note that
@@ -179,17 +180,17 @@ steps:
       refused: A candidate is refused a vote because its log lacks a committed entry.
       refused-saw: No node has rejected a candidate for an outdated log yet.
       held-the-leader: >-
-        You are holding the messages of the leader, {leader}, so no node can hear it. Hold one
-        follower's messages instead.
+        You are holding the messages of the leader, {leader}, so no node hears from the leader. Hold
+        one follower's messages instead.
       too-early: >-
-        {saw:who} caught up before its timer expired, so it never asked for votes. Hold its
-        messages, write again, and wait until it is a candidate before you release them.
+        {saw:who} caught up before its timer expired, so it never asked for votes. Hold that node's
+        messages and write again. Release the messages only after the node has become a candidate.
       not-behind: >-
         A candidate got a vote, so its log was up to date. Write while the follower's messages are
-        held, and release them once it is a candidate.
+        held, and release the messages once the follower is a candidate.
     predict:
       vote:
-        ask: The isolated node asks for votes in a higher term. Will any other node vote for it?
+        ask: The isolated node asks for votes in a higher term. Will any other node grant its vote?
         options:
           'yes': 'yes'
           'no': 'no'
@@ -203,7 +204,8 @@ steps:
         against: The value that you chose is either not in a RequestVote, or is not compared first.
         because: >-
           The term of the last entry comes first. The length decides only if the terms are equal, as
-          they were here. A long log may consist of entries that an old leader never committed.
+          they were in this step. Length alone is unreliable, because a long log might consist of
+          entries that an old leader never committed.
 
   old-term:
     title: An entry from an earlier term
@@ -222,12 +224,12 @@ steps:
       - A new leader starts by appending an empty entry of its own term.
       - An entry from an earlier term is not committed just because a majority has it.
     debrief: |
-      A leader commits an entry by counting its copies only if the entry is from **the leader's own
-      term**. Once such an entry is committed, all earlier entries are committed too.
+      A leader commits an entry by counting the entry's copies only if the entry is from **the
+      leader's own term**. Once such an entry is committed, all earlier entries are committed too.
 
       Figure 8 of the paper shows why. An old entry can be on a majority and still be overwritten by
       a leader whose last entry has a higher term. Once the new leader's own entry is on a majority,
-      no such rival can be elected.
+      no node that lacks the old entry can be elected.
 
       You have now tested the core of Raft: elections, replication, and the rules for voting and
       committing. The paper also covers snapshots and membership changes.
@@ -237,9 +239,10 @@ steps:
       by-hand-look: >-
         `lab step {follower:1} timer` creates a candidate, which then needs two more votes.
       by-itself: >-
-        With time running, the nodes elect a leader and commit too quickly to observe. Elect the
-        leader by hand first.
-      with-its-own: The new leader commits an entry of its own term, and the old entry with it.
+        With time running, the nodes elect a leader and commit too quickly for you to observe. Elect
+        the leader by hand first.
+      with-its-own: >-
+        The new leader commits an entry of its own term, which also commits the old entry.
       with-its-own-saw: No new leader has committed an entry of its own term yet.
       with-its-own-look: '`lab status` shows the COMMIT column.'
       look-then-thaw: >-
@@ -249,17 +252,20 @@ steps:
     predict:
       committed:
         ask: >-
-          When the new leader is elected, the old entry is in four logs. Is it committed at that
-          moment?
+          When the new leader is elected, the old entry is in four logs. Is the entry committed at
+          that moment?
         options:
           'yes': 'yes'
           'no': 'no'
-        because: The entry is from an earlier term, so being on a majority is not enough.
+        because: >-
+          The entry is from an earlier term, so being stored on a majority is not enough to commit
+          it.
       waits-for:
         ask: What must happen before the new leader commits the old entry?
         options:
           old-entry: the old entry reaches a majority
           own-entry: an entry of the new term reaches a majority
           all: the old entry reaches all five nodes
-        against: A leader does not commit an entry from an earlier term by counting its copies.
+        against: >-
+          A leader does not commit an entry from an earlier term by counting that entry's copies.
         because: Committing an entry of the leader's own term also commits every earlier entry.

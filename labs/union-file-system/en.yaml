@@ -3,13 +3,13 @@ asks: How GlusterFS and AUFS work, what their features are, and how they are use
 explain: >-
   Explain in your own words how AUFS works and what it is useful for. Which branch does a file come
   from when it is read? What happens when a file in a read-only branch is changed or deleted? Then
-  explain how to use it: how does `mount` stack directories, what do rw and ro mean, and how do you
-  add or remove a branch while it is mounted?
+  explain how to use AUFS: how does `mount` stack directories, what do rw and ro mean, and how do
+  you add or remove a branch while the union is mounted?
 about: |
-  Suppose that a hundred containers need the same Debian system, and each wants to modify it. A
-  hundred copies waste disk space, but if they share one copy, none of them may modify it. A union
-  file system solves this. It stacks several directories, called **branches**, so that they appear
-  as one, and writes only to the top branch.
+  Suppose that a hundred containers need the same Debian system, and each container needs to modify
+  that system. A hundred copies waste disk space, but if the containers share one copy, none of them
+  can safely modify it. A union file system solves this problem. It stacks several directories,
+  called **branches**, so that they appear as one, and writes only to the top branch.
 
   You will mount three branches and find out where files come from, where changes go, and what a
   deletion leaves behind. You will then change the branches of a live mount, and spread new files
@@ -38,13 +38,13 @@ steps:
     debrief: |
       AUFS looks up a name in each branch, **from the top down**:
 
-      - If it finds a file, the search ends. Files with that name in lower branches still exist, but
-        are **hidden**.
-      - If it finds a directory, the search continues, and all directories with that name are
+      - If AUFS finds a file, the search ends. Files with that name in lower branches still exist,
+        but are **hidden**.
+      - If AUFS finds a directory, the search continues, and all directories with that name are
         **merged**.
 
       By default, the first branch is `rw` and the others are `ro`. Nothing was copied: a union is
-      only a view, and `umount MountPoint` removes it.
+      only a view, and `umount MountPoint` removes that view.
 
       *On a real machine*, `mount -t aufs` needs a patched kernel, because AUFS was never merged
       into Linux. Docker now uses overlayfs, which works similarly but cannot change its layers
@@ -55,7 +55,7 @@ steps:
     predict:
       serves:
         ask: Which branch does `cat MountPoint/{name}` read from?
-        against: Which branches contain {name}, and which of them is highest?
+        against: Which branches contain {name}, and which of those branches is highest?
         because: >-
           The file comes from the highest branch that contains {name}. The lower copies are hidden.
       names:
@@ -69,8 +69,8 @@ steps:
           Branch-1/{dir} contains the file `one`, and Branch-2/{dir} contains `two`. What will
           `ls MountPoint/{dir}` show?
         options:
-          one: only one
-          two: only two
+          one: only the file one
+          two: only the file two
           both: both files
         against: Directories with the same name do not hide each other.
         because: Directories with the same name are merged. Only files hide lower files.
@@ -94,25 +94,26 @@ steps:
     debrief: |
       The default policy, `tdp` (top-down parent), picks the highest branch that contains the parent
       directory. If that branch is read-only, AUFS uses the nearest writable branch **above** it and
-      creates the parent directory there. It copies the directory's owner, mode and times, but not
+      creates the parent directory there. AUFS copies the directory's owner, mode and times, but not
       its contents.
 
-      AUFS only searches upwards, which is why the writable branch belongs on top. If no writable
-      branch is above, the write fails with `Read-only file system` (EROFS).
+      AUFS only searches upwards, which is why the writable branch belongs on top. If there is no
+      writable branch higher up, the write fails with `Read-only file system` (EROFS).
     says:
       placed: '`{dir}/{new}` was created through MountPoint, and the union chose its branch.'
       placed-saw: '`{dir}/{new}` has not been created through MountPoint yet.'
       placed-look: '`find /srv/union/Branch-* -name {new}`'
       writable-too: >-
-        Branch-1 is writable now, so it could receive the new file. Make the branch read-only again.
+        Branch-1 is writable now, so the new file could be stored there instead of in Branch-0. Make
+        the branch read-only again.
       not-through-the-union: >-
         The union did not choose the branch for this `{new}`. Remove the file, then create it as
         `MountPoint/{dir}/{new}`.
     predict:
       permission:
         ask: >-
-          The mount command gave no permissions. Which permission does the third branch, Branch-2,
-          have?
+          The mount command did not specify any branch permissions. Which permission does the third
+          branch, Branch-2, have?
         options:
           rw: rw (read-write)
           ro: ro (read-only)
@@ -127,10 +128,10 @@ steps:
           Branch-0: Branch-0
           Branch-1: Branch-1 (which has the directory)
           Branch-2: Branch-2 (the lowest)
-        against: That branch is read-only.
+        against: The branch that you chose is read-only.
         because: >-
-          The directory is in Branch-1, which is read-only. The nearest writable branch above it is
-          Branch-0.
+          The directory is in Branch-1, which is read-only. The nearest writable branch above
+          Branch-1 is Branch-0.
 
   copy-up:
     title: Copy-up
@@ -146,7 +147,9 @@ steps:
       - Append a line, then list Branch-0 again.
     hints:
       - The file has been copied as soon as `ls -A Branch-0` shows `{low}`.
-      - A file always comes from a single branch. It is never pieced together from two.
+      - >-
+        A file always comes from a single branch. AUFS never combines parts of a file from two
+        branches.
     debrief: |
       Before a file in a read-only branch is first modified, AUFS copies it to a writable branch
       above and modifies the copy. This is called **copy-up**. The copy hides the original, which
@@ -161,7 +164,7 @@ steps:
       copied-saw: The file has not been changed through MountPoint yet.
       copied-look: '`ls -A /srv/union/Branch-0`'
       upper: Branch-0/{low} has the whole file and your change.
-      upper-saw: Branch-0 has no such copy yet.
+      upper-saw: Branch-0 has no complete, changed copy of {low} yet.
       upper-look: '`tail -n 2 /srv/union/Branch-0/{low}`'
       lower: The original in Branch-2 is unchanged.
       lower-saw: Branch-2/{low} has been changed.
@@ -171,7 +174,8 @@ steps:
         writes **through the union**. Write to `MountPoint/{low}` instead.
       written-anew: >-
         No copy-up took place. `>`, `sed -i`, editors and `rm` replace or delete the file, so AUFS
-        does not need its old content. Clean up Branch-0, then append with `>>`.
+        does not need the old content. Remove what these commands left in Branch-0, then append with
+        `>>`.
     predict:
       when:
         ask: Which operation copies {low} to Branch-0?
@@ -179,7 +183,7 @@ steps:
           read: reading it
           open: opening it for writing
           write: appending a line
-        against: That operation copies nothing. List Branch-0 to confirm it.
+        against: The operation that you chose copies nothing. List Branch-0 to confirm this.
         because: AUFS waits for the first real change. Reading and opening copy nothing.
       bytes:
         ask: How many bytes are copied from Branch-2 when you append one line?
@@ -203,7 +207,7 @@ steps:
       Delete `{own}` and `{low}` through the union, and see what appears in Branch-0.
 
       `{own}` is in the writable Branch-0, and `{low}` is in the read-only Branch-2. How can AUFS
-      delete a file from a branch that it may not modify?
+      delete a file from a branch that it is not allowed to modify?
     do:
       - Go to the directory that contains the branches.
       - Delete the file that is in the writable branch.
@@ -230,8 +234,8 @@ steps:
         You created the whiteout yourself, so {low} is hidden and cannot be deleted. Remove the
         whiteout, then delete {low} through the union.
       removed-from-the-branch: >-
-        You deleted a file directly from its branch, so it is really gone. Delete the files under
-        MountPoint instead.
+        You deleted a file directly from its branch, so the file is permanently lost. Delete the
+        files under MountPoint instead.
     predict:
       which:
         ask: >-
@@ -277,8 +281,8 @@ steps:
       itself.
     says:
       made-anew: >-
-        You created a new {low}. It replaced the whiteout, but it also hides the original. Delete
-        the new file to bring the whiteout back, then remove the whiteout.
+        You created a new {low}. The new file replaced the whiteout, but also hides the original.
+        Delete the new file to bring the whiteout back, then remove the whiteout.
     predict:
       content:
         ask: What will MountPoint/{low} contain once the whiteout is removed?
@@ -302,8 +306,8 @@ steps:
       - List the new directory, in the union and in Branch-0.
     hints:
       - >-
-        Two lower branches have a directory with this name. If they were merged as usual, the
-        deleted files would reappear.
+        Two lower branches have a directory with this name. If those directories were merged as
+        usual, the deleted files would reappear.
       - >-
         The directory exists again, so a whiteout with its name cannot be used. Look for a marker
         inside the new directory.
@@ -322,7 +326,8 @@ steps:
         You created {dir} directly in the branch, so AUFS added no marker and the whiteout is still
         there. Remove the directory, then create it in MountPoint.
       only-removed: >-
-        The directory is deleted, and only the whiteout `.wh.{dir}` is left. Now create it again.
+        The directory is deleted, and only the whiteout `.wh.{dir}` is left. Now create the
+        directory again.
       only-emptied: >-
         You only emptied the directory. Each file has a whiteout, but the directory is not opaque.
         Delete the directory itself, and create it again.
@@ -340,8 +345,8 @@ steps:
           whiteout: .wh.{dir}
           opaque: '{dir}/.wh..wh..opq'
         because: >-
-          The name exists again, so its whiteout is gone. The marker .wh..wh..opq in the new
-          directory now hides the lower files.
+          A directory named {dir} exists again, so the whiteout .wh.{dir} is gone. The marker
+          .wh..wh..opq in the new directory now hides the lower files.
 
   mod:
     title: 'Changing permissions: ro and ro+wh'
@@ -362,7 +367,8 @@ steps:
       whiteouts, and skipping the lookup is faster.
 
       When a formerly writable layer is reused as a read-only one, like the middle layers of a
-      Docker image, its deletions must still apply. That is what `ro+wh` is for.
+      Docker image, its deletions must still apply. The permission `ro+wh` keeps those deletions in
+      effect.
 
       `mod:` replaces the **whole** permission, so an attribute such as `+wh` is removed unless you
       repeat it.
@@ -375,10 +381,10 @@ steps:
         which does not disturb running programs. Remove `+wh` with a remount, then add it back with
         another remount.
       no-whiteout: The whiteout in Branch-1 is gone, so nothing hides {low}. Recreate the whiteout.
-      another-branch: This step changes only Branch-1. Branch-2 must stay `ro`.
+      another-branch: In this step, change only Branch-1. Branch-2 must stay `ro`.
       made-writable: >-
-        You made Branch-1 `rw`. Its whiteouts apply now, but the branch is also writable. Change it
-        back to `ro`, then to `ro+wh`.
+        You made Branch-1 `rw`. Its whiteouts apply now, but the branch is also writable. Change the
+        permission back to `ro`, then to `ro+wh`.
     predict:
       before:
         ask: >-
@@ -407,11 +413,11 @@ steps:
       - List the union.
     hints:
       - With Extra added, the order from the top is Branch-0, Extra, Branch-1, Branch-2.
-      - Removing a branch only takes it out of the union. Its directory is not changed.
+      - Removing a branch only takes it out of the union. The branch's directory is not changed.
     debrief: |
-      AUFS can add, remove and modify branches while it is mounted. A new branch hides files below
-      it, and removing the branch reveals them again. overlayfs cannot do this, because its layers
-      are fixed at mount time.
+      AUFS can add, remove and modify branches while the union is mounted. A new branch hides files
+      below it, and removing the branch reveals them again. overlayfs cannot change its layers,
+      because they are fixed at mount time.
 
       `del:` fails with EBUSY while a file in the branch is open. You can try this by holding a file
       open with `tail -f FILE &`.
@@ -424,8 +430,8 @@ steps:
       not-live: >-
         You mounted the union again with Extra. This step asks you to change the **live** mount.
         Remove Extra with a remount, then add it back with another remount.
-      wrong-branch: You removed Branch-1. This step removes only Branch-2.
-      another-place: Extra is not at index 1. Remove it, then add it again.
+      wrong-branch: You removed Branch-1. In this step, remove only Branch-2.
+      another-place: Extra is not at index 1. Remove Extra from the union, then add it at index 1.
       still-three: Extra has been added. Now remove Branch-2.
     predict:
       middle:
@@ -453,8 +459,8 @@ steps:
       Make Branch-0 and Branch-1 take turns storing new files. Then create six files, `{new}-1` to
       `{new}-6`.
 
-      In `create=rr`, rr means round robin. It is unrelated to the branch permission `rr` (real
-      read-only).
+      In `create=rr`, rr means round robin. This policy is unrelated to the branch permission `rr`
+      (real read-only).
     do:
       - Make Branch-1 writable too, and set the policy.
       - Create six files.
@@ -476,8 +482,9 @@ steps:
       balanced-saw: The split is uneven, or the policy did not choose the branches.
       balanced-look: '`ls /srv/union/Branch-0 /srv/union/Branch-1`'
       made-before: >-
-        The six files are not split evenly. Either they were created before the policy was set, or
-        an editor's temporary files used up some turns. Create the files again.
+        The six files are not split evenly. Either the files were created before the policy was set,
+        or an editor's temporary files were placed in between and shifted the rotation. Create the
+        files again.
       other-branches: >-
         Branch-0 and Branch-1 should take turns, so Branch-0 must stay writable and Branch-2
         read-only.
@@ -508,23 +515,24 @@ steps:
       - The Avail column of `df -h` shows the free space.
       - The order of the branches does not matter for this policy.
     debrief: |
-      `create=mfs` chooses by free space, not by branch order. By default, it measures the free
+      `create=mfs` chooses by free space, not by branch order. By default, AUFS measures the free
       space at most every 30 seconds. Several small disks can thus form one large pool, and if one
-      fails, the files on the others remain readable.
+      disk fails, the files on the other disks remain readable.
 
-      However, **each file is stored whole in one branch**, however large it is. This is not RAID.
+      However, **each file is stored whole in one branch**, however large the file is. Unlike RAID,
+      AUFS does not split or mirror files.
     says:
       no-policy: >-
         You left out `create=mfs`, so the default policy places new files. Unmount, then mount again
         with `,create=mfs`.
       by-room: '{new} was created while both disks were writable and the policy was `mfs`.'
-      by-room-saw: The file has not been created that way yet.
+      by-room-saw: '{new} has not been created with two writable disks and the policy `mfs` yet.'
       by-room-look: '`rm /srv/pool/all/{new}; echo {n0} > /srv/pool/all/{new}`'
       made-before: >-
         {new} was created before the policy was set, or directly on a disk, so `create=mfs` did not
-        place it. Create it again.
+        choose its disk. Create the file again.
       one-writable: >-
-        The union needs both disks as writable branches. Without `=rw`, only the first one is
+        The union needs both disks as writable branches. Without `=rw`, only the first disk is
         writable. Unmount, then mount again with `=rw` after each disk.
     predict:
       lands:
@@ -539,7 +547,7 @@ steps:
       change the union notices.
 
       `ro` means that AUFS does not write to the branch. `rr` (real read-only) promises that no
-      other program writes to it either.
+      other program writes to the branch either.
     do:
       - Go to the directory that contains the branches.
       - Mount the union.
@@ -548,9 +556,9 @@ steps:
       - To notice direct changes, AUFS has to watch the branch's directories.
       - AUFS trusts that an rr branch never changes, and does not watch it.
     debrief: |
-      AUFS has to watch an `ro` branch, because another program may change it directly. The option
-      `udba` (user's direct branch access) sets how closely AUFS watches. An `rr` branch is assumed
-      never to change, so AUFS skips the watching and trusts its cache, which is faster.
+      AUFS has to watch an `ro` branch, because another program might change the branch directly.
+      The option `udba` (user's direct branch access) sets how closely AUFS watches. An `rr` branch
+      is assumed never to change, so AUFS skips the watching and trusts its cache, which is faster.
 
       If an `rr` branch does change, readers get stale content. Use `rr` only for media that
       **cannot** be written, such as a CD or a squashfs.
@@ -558,10 +566,10 @@ steps:
       The real AUFS returns stale content only for a file that was **replaced**, as by `sed -i`.
       Terrarium's union also returns stale content for a file that was overwritten in place.
     says:
-      not-rr: Branch-2 is `ro`, so AUFS watches it too. Mount it with `=rr`.
+      not-rr: Branch-2 is `ro`, so AUFS watches it for changes. Mount Branch-2 with `=rr`.
       not-read-before: >-
-        {new} was changed before it was read, so the union has no old copy in its cache. Read it,
-        then change it again.
+        {new} was changed before it was read, so the union has no old copy in its cache. Read the
+        file through MountPoint, then change it in Branch-2 again.
       kept: The union still shows the old content of {new}, because Branch-2 is rr.
       kept-saw: The union is not showing stale content for {new}.
       kept-look: '`cat /srv/union/MountPoint/{new}`'

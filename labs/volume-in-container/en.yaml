@@ -3,21 +3,21 @@ asks: >-
   Install and configure GlusterFS with fault tolerance, and mount the distributed file system in an
   LXC container
 about: |
-  A container should keep its data on a replicated GlusterFS volume. There are two ways to do this:
-  mount the volume on the host (server1) and **bind** it into the container, or let the container
-  **mount it itself**. You will try both. You will also see a common mistake: binding a **brick**
-  (one server's storage directory) instead of the volume. Then you kill a brick while the container
-  runs, and watch the brick heal.
+  In this lab, a container keeps its data on a replicated GlusterFS volume. There are two ways to
+  set this up: mount the volume on the host (server1) and **bind** it into the container, or **mount
+  the volume from inside the container**. You will try both. You will also see a common mistake:
+  binding a **brick** (one server's storage directory) instead of the volume. Then you kill a brick
+  while the container runs, and watch the brick heal.
 
   The pool and the volume gv0 already exist. The lab *GlusterFS: fault tolerance* shows how to
-  create them.
+  create both.
 
 steps:
   container:
     title: A container has its own mounts
     goal: |
       Mount the volume gv0 on `/mnt/gv0`, and create the file `{note}` there. Then create and start
-      a container named `web`, and see whether it can find the file.
+      a container named `web`, and see whether the container can find the file.
 
       gv0 stores a copy of each file on three servers, in directories called **bricks**.
     do:
@@ -32,14 +32,15 @@ steps:
     debrief: >-
       The container's `/` is `/var/lib/lxc/web/rootfs`, and its **mount namespace** gives it a
       separate mount table. The host's mounts are not in that table unless the container's
-      configuration adds them. This is part of what isolates a container.
+      configuration adds them. The separate mount table is one of the things that isolate a
+      container.
     says:
       mounted: The volume is mounted on /mnt/gv0 (fuse.glusterfs).
       mounted-saw: The volume is not mounted on /mnt/gv0.
       mounted-look: '`mount`'
       one-too-high: >-
-        You mounted the volume on /mnt, so it hides the directory /mnt/gv0. Unmount /mnt, then mount
-        on /mnt/gv0.
+        You mounted the volume on /mnt, and that mount hides the directory /mnt/gv0. Unmount /mnt,
+        then mount on /mnt/gv0.
       not-mounted: >-
         The volume is not mounted on /mnt/gv0, so `{note}` is in an ordinary directory and not on
         any brick. Mount the volume, then write the file again.
@@ -59,16 +60,17 @@ steps:
           'yes': 'yes'
           'no': 'no'
         because: >-
-          The container has its own root directory and mounts, and this mount was made on the host.
+          The container has its own root directory and mounts, and the volume was mounted on the
+          host.
 
   bind:
     title: Bind the volume into the container
     goal: |
       A **bind mount** makes a directory appear in a second place. Bind the volume to `/shared` in
-      the container `web`. Then, **inside the container**, write its host name to `/shared/{other}`,
-      and look for the file on the bricks.
+      the container `web`. Then, **inside the container**, write the container's host name to
+      `/shared/{other}`, and look for the file on the bricks.
 
-      The bind mount takes one line in the container's configuration. The target path is written
+      The bind mount needs one line in the container's configuration. The target path is written
       without the leading `/`.
     do:
       - Add the line to the configuration.
@@ -78,17 +80,21 @@ steps:
       - Show the type of the file system that the container sees.
     hints:
       - LXC reads the configuration only when the container starts.
-      - The line's first field is the **volume's** mount point on the host, not the path of a brick.
+      - >-
+        The first field of the `lxc.mount.entry` line is the **volume's** mount point on the host,
+        not the path of a brick.
     debrief: |
       The container's writes take the usual path: VFS → FUSE → the client process on the host → all
       three bricks. The container sees only a directory, and knows nothing about servers or
       replicas.
 
-      Seeing the file in the container proves little. The real evidence is that the **file system
-      type** in the container is `fuse.glusterfs`, and that the file is on **every** brick.
+      Seeing the file in the container does not prove that it is on the volume. The real evidence is
+      that the **file system type** in the container is `fuse.glusterfs`, and that the file is on
+      **every** brick.
     says:
       inside: In the container, /shared is the volume (fuse.glusterfs).
-      inside-saw: The volume is not mounted there, or the container is not running.
+      inside-saw: >-
+        The volume is not mounted at that path in the container, or the container is not running.
       inside-look: '`lxc-attach -n web -- df -T /shared`'
       everywhere: >-
         The container wrote its host name, `web`, to {other}, and all three bricks have the file.
@@ -104,13 +110,14 @@ steps:
         know about them. The first field must be the volume's mount point, /mnt/gv0.
       bound-the-empty-folder: >-
         The volume was not mounted on /mnt/gv0 when the container started, so the container got the
-        empty directory underneath. Later mounts do not propagate into it. Restart the container now
-        that the volume is mounted.
+        empty directory underneath. Later mounts on the host do not propagate into the container.
+        Restart the container now that the volume is mounted.
       wrong-line: >-
         An `lxc.mount.entry` line in the configuration is invalid, as the error from `lxc-start`
-        explains. Remove all such lines, then add the correct one.
+        explains. Remove every `lxc.mount.entry` line, then add the correct line.
       not-restarted: >-
-        The line is in the configuration, but you have not restarted the container since adding it.
+        The `lxc.mount.entry` line is in the configuration, but you have not restarted the container
+        since you added the line.
       in-its-own-rootfs: >-
         Nothing was mounted on /shared when the container wrote, so the file is in **the container's
         root file system**, under /var/lib/lxc/web/rootfs/shared. Restart the container with the
@@ -129,8 +136,8 @@ steps:
   brick:
     title: Find the mistake
     goal: |
-      The container `web` now has a **different** mount line in its configuration. Students often
-      write this line.
+      The container `web` now has a **different** mount line in its configuration. The line contains
+      a mistake that students often make.
 
       As before, write the container's host name to `/shared/{other}`. Then find out what is wrong,
       but do not fix it.
@@ -145,8 +152,8 @@ steps:
         A brick is an ordinary directory on one server. Which process would replicate a file that is
         written there?
       - >-
-        The volume records a missed write only if that write went **through the volume**. Did this
-        write go through it?
+        The volume records a missed write only if that write went **through the volume**. Did the
+        container's write go through the volume?
     debrief: |
       This mistake is dangerous because everything appears to work. Reads and writes succeed, and
       nothing shows that there is only **one** copy. Even `heal info` reports 0, because the write
@@ -165,11 +172,11 @@ steps:
       zero-saw: Some entries still need healing, or a brick is offline.
       zero-look: '`gluster volume heal gv0 info`'
       mended: >-
-        You fixed the line. That is correct in practice, but this step shows what the **wrong** line
-        does. Leave the configuration as it is.
+        You fixed the mount line. In practice that would be the right thing to do, but this step
+        shows what the **wrong** line does. Leave the configuration as it is.
       looked-for: >-
-        {other} was looked up **through the volume**, in /mnt/gv0 on the host. That made the volume
-        notice the file and start healing it. Look only at the bricks in this step.
+        {other} was looked up **through the volume**, in /mnt/gv0 on the host. The lookup made
+        GlusterFS notice the file and start healing it. Look only at the bricks in this step.
       through-the-volume: >-
         The file is on every brick, because it was written through the **volume** on the host. A `>`
         outside the quotes is handled by your own shell, not by the container.
@@ -194,7 +201,7 @@ steps:
       host name to `/srv/{other}`.
 
       The mount needs a network and `/dev/fuse`. The container has `/dev/fuse`, but its network
-      interface has been removed so that you can see how to configure one.
+      interface has been removed so that you can practise configuring an interface.
     do:
       - Give the container a network interface on the bridge lxcbr0.
       - Restart the container, so that it reads the configuration.
@@ -203,7 +210,7 @@ steps:
       - List the container's processes.
     hints:
       - A mount belongs to the mount namespace in which it was made.
-      - '`mount -t glusterfs` starts the client as its own child process.'
+      - '`mount -t glusterfs` starts the client as a child process.'
     debrief: |
       The container now runs **its own client process** (see `ps`), which reaches the bricks over
       the container's network: veth → lxcbr0 → the servers. The host does not see this mount.
@@ -211,12 +218,13 @@ steps:
       On a real machine, two things often go wrong: the container cannot resolve `server1`, or it
       lacks `/dev/fuse` (add `lxc.mount.entry = /dev/fuse dev/fuse none bind,create=file 0 0`).
 
-      With a bind mount, many containers share one client and need neither a network nor
-      `/dev/fuse`. A container that mounts the volume itself does not depend on the host's mounts
-      and is easier to move.
+      With a bind mount, many containers share one client, and the containers need neither a network
+      nor `/dev/fuse`. A container that mounts the volume itself does not depend on the host's
+      mounts and is easier to move.
     says:
       inside: In the container, /srv is the volume (fuse.glusterfs).
-      inside-saw: The volume is not mounted there, or the container is not running.
+      inside-saw: >-
+        The volume is not mounted at that path in the container, or the container is not running.
       inside-look: '`lxc-attach -n web -- df -T /srv`'
       client: The client process is running in the container.
       client-saw: No client process is running in the container.
@@ -226,8 +234,8 @@ steps:
       everywhere-look: >-
         `for s in server1 server2 server3; do echo $s; ssh $s ls /data/brick1/gv0; done`
       bound-instead: >-
-        /srv is the volume, but it was bound with `lxc.mount.entry`, so the client still runs on the
-        host. Run `mount` inside the container instead.
+        /srv is the volume, but the volume was bound in with `lxc.mount.entry`, so the client still
+        runs on the host. Run `mount` inside the container instead.
       no-network: >-
         The container has only a loopback interface, so it cannot reach the servers. Add
         `lxc.net.0.type = veth` and `lxc.net.0.link = lxcbr0` to its configuration, restart the
@@ -237,7 +245,8 @@ steps:
         system. Mount the volume, then write again.
       written-outside: >-
         The file is in /srv on the **host**, because your own shell handles a `>` outside the
-        quotes. Put the redirection in quotes, so that the container's shell handles it.
+        quotes. Put the redirection in quotes, so that the container's shell handles the
+        redirection.
       from-outside: '{other} exists, but it was not written from inside the container.'
     predict:
       world:
@@ -271,11 +280,12 @@ steps:
       - Kill glusterfsd (the brick), not glusterd (the management daemon) or glusterfs (the client).
       - Two of three copies are a majority.
     debrief: |
-      The container noticed nothing. That is fault tolerance: **reads and writes continue** while a
-      component is down, and applications need not know.
+      The container noticed nothing. Fault tolerance means that **reads and writes continue** while
+      a component is down, and applications do not have to handle the failure.
 
-      {victim} has missed `{other}`, and the other two bricks have recorded that.
-      `gluster volume heal gv0 info` lists the file, and also `/`, the directory that lacks it.
+      {victim} has missed `{other}`, and the other two bricks have recorded the missed write.
+      `gluster volume heal gv0 info` lists the file, and also its parent directory `/`, which lacks
+      the file on {victim}.
     says:
       reads: The container can read {note} and {other}, and {other} contains the host name `web`.
       reads-saw: A file cannot be read, or the container has not written `web` to `{other}`.
@@ -287,16 +297,17 @@ steps:
         You stopped the whole server {victim}, as in a power failure. In this step, kill only the
         brick process. Start the server again, then kill the brick.
       wrong-brick: >-
-        The brick of another server is down. This step kills only the brick of {victim}, so restart
-        the other bricks first.
+        The brick of another server is down. In this step, only the brick of {victim} should be
+        down, so restart the other bricks first.
       killed-the-client: >-
         You killed the **client**, the process behind /mnt/gv0, so neither the host nor the
-        container can read. The last step covers that case. This step kills the brick of {victim}.
+        container can read. The last step of this lab covers a failed client. In this step, kill the
+        brick of {victim}.
       only-the-manager: >-
         You stopped **glusterd**, the management daemon. The brick process, glusterfsd, is still
         running on {victim} and still receives data. Kill the brick instead.
       nothing-written: >-
-        The brick is down, but the container has not written its host name since then.
+        The container has not written its host name since the brick went down.
       from-outside: '{other} exists, but it was not written from inside the container.'
     predict:
       works:
@@ -306,7 +317,8 @@ steps:
           read: only read
           none: nothing
         against: Count the copies that are still available. Are they a majority?
-        because: Two of three copies are a majority, so the client keeps using those two.
+        because: >-
+          Two of three copies are a majority, so the client keeps using the two remaining bricks.
 
   heal:
     title: The brick returns and is healed
@@ -337,7 +349,7 @@ steps:
         to heal. Just start the brick instead.
     predict:
       restart:
-        ask: When the brick returns, what must you do so that the container uses it again?
+        ask: When the brick returns, what must you do so that the container uses that brick again?
         options:
           nothing: nothing
           remount: mount the volume again
@@ -364,16 +376,17 @@ steps:
       - Every read goes through a client process. Which client serves each path?
       - The container got its copy of the mount when it started.
     debrief: |
-      A bind mount stops working when its client process dies. All the bricks were healthy, but the
-      container got `Transport endpoint is not connected`. Replication protects against failed
-      *bricks*, not against a failed *client*. The container's own mount was unaffected.
+      A bind mount of a volume stops working when the host's client process dies. All the bricks
+      were healthy, but the container got `Transport endpoint is not connected`. Replication
+      protects against failed *bricks*, not against a failed *client*. The container's own mount was
+      unaffected.
 
       Mounting again on the host does not help a running container, which keeps the old mount until
       it restarts. The restart also removed the container's own mount on /srv. To keep a mount
-      across restarts, add it to the configuration.
+      across restarts, add the mount to the container's configuration.
     says:
       killed: The client of the host's mount was killed.
-      killed-saw: That client has not been killed yet.
+      killed-saw: The host's client has not been killed yet.
       killed-look: '`lab status`'
       again: The container can read /shared/{note} again.
       again-saw: The container cannot read the file.
@@ -382,8 +395,8 @@ steps:
         You unmounted /mnt/gv0 on the host. The container still has its bind mount, so the client is
         still running. This step is about a client that **crashes**.
       own-client-dead: >-
-        You killed the container's **own** client, which serves /srv. This step kills the client on
-        the host. Mount /srv again first.
+        You killed the container's **own** client, which serves /srv. In this step, kill the client
+        on the host instead. First mount /srv again.
       own-mount-gone: >-
         The mount on /srv disappeared because you stopped the container, not because the host's
         client died. Mount /srv again before you answer the question.
@@ -399,7 +412,7 @@ steps:
         options:
           '0': it works
           '1': it fails
-        because: /shared is the host's mount, so it depends on that client.
+        because: /shared is the host's mount, so it depends on the host's client.
       inner:
         ask: After the host's client dies, what does `cat /srv/{note}` do in the container?
         options:

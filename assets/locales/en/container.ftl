@@ -19,7 +19,7 @@ container-layer-path = `{ $value }` cannot be a layer: its path must not be empt
 container-no-rootfs = the config of { $value } has no lxc.rootfs.path; add a line such as `lxc.rootfs.path = /var/lib/lxc/{ $value }/rootfs`
 container-rootfs-option = lxc.rootfs.options: `{ $value }` is not a mount flag such as ro or nosuid
 container-mount-syntax = `{ $value }` is not of the form `SOURCE TARGET TYPE OPTIONS 0 0`
-container-mount-absolute = LXC ignores the target { $value } because it starts with a slash; write `{ $inside }`
+container-mount-absolute = LXC ignores the target { $value } because it starts with a slash; write `{ $inside }` instead
 container-mount-outside = the target { $value } is outside the container; remove the `..`
 
 # Starting and stopping.
@@ -37,13 +37,13 @@ container-prlimit-name = lxc.prlimit.{ $value } is not a resource limit; use a n
 container-prlimit-refused = cannot set lxc.prlimit.{ $value }: { $why }. The soft limit must not exceed the hard limit, which can be at most { $most }
 container-limit-ignored = the limit { $value } is ignored: { $why }
 container-no-cgroups = cgroups are available only in a world that root opened on the host; use lxc.prlimit.* (such as lxc.prlimit.as) in the config instead
-container-cgroup-file = the container's cgroups have no file { $value }; they have the controllers memory, pids and cpu
+container-cgroup-file = the container's cgroups have no file { $value }; the available controllers are memory, pids and cpu
 container-hook-failed = the hook `{ $value }` failed ({ $status })
 container-init-vanished = the container's first process was killed during the start; try again
 container-monitor-vanished = the container's monitor process was killed during the start; try again
 container-no-command = no command was given; put one after `--`, or set lxc.execute.cmd
 container-did-not-stop = the container has not stopped; `lxc-stop -k -n { $value }` kills it
-container-killed = init did not exit on signal { $value }, so the container is killed (`-k` kills it without waiting)
+container-killed = init did not exit on signal { $value }, so the container is being killed (use `-k` to kill a container without waiting)
 container-use-lxc-info = use `lxc-info` to query a container
 
 # The commands.
@@ -54,9 +54,9 @@ container-not-running = { $value } is not running; start it with `lxc-start -n {
 container-is-running = the container is running; stop it first with `lxc-stop -n { $value }`
 container-is-frozen = the container is frozen; resume it with `lxc-unfreeze -n { $value }`
 container-still-mounted = { $value } is still mounted; unmount it first with `umount { $value }`
-container-has-clones = these snapshot clones use this container's files: { $value }. Destroy them first
-container-has-snapshots = the container has snapshots; `lxc-destroy -s -n { $value }` removes them too
-container-no-snapshot = there is no snapshot `{ $value }`; `lxc-snapshot -n { $name } -L` lists them
+container-has-clones = these snapshot clones use this container's files: { $value }. Destroy the clones first
+container-has-snapshots = the container has snapshots; `lxc-destroy -s -n { $value }` removes the container and its snapshots
+container-no-snapshot = there is no snapshot `{ $value }`; `lxc-snapshot -n { $name } -L` lists the snapshots
 container-mixed-backends = the original container uses { $value }, so its clone must use the same backing store; use `-B { $value }`
 container-no-terminal = that terminal is in use or does not exist; choose one from 0 to { $value } with `-t`
 container-escape-key = `{ $value }` is not a letter; use, for example, `-e b` for Ctrl+b
@@ -75,11 +75,11 @@ container-absent-update-config = old keys such as lxc.rootfs and lxc.network.typ
 container-absent-usernsexec = use `unshare --map-root-user COMMAND`
 
 # Templates and images.
-container-image-made = Built a small image that resembles { $value }, from { $tools ->
+container-image-made = Built a small image that resembles { $value }, using { $tools ->
         [busybox] BusyBox
        *[host] the host's own programs
     }.
-    Nothing was downloaded, and it is not a complete { $value } system.
+    Nothing was downloaded, and the image is not a complete { $value } system.
 container-ubuntu-user = The default user is `ubuntu`, with the password `ubuntu`.
 container-no-template = there is no template `{ $value }`; use one of: { $templates }
 container-no-distribution = a world cannot download `{ $value }`; use one of: { $all }
@@ -90,24 +90,24 @@ container-local-which = name an archive: lxc-create -t local -n NAME -- --fstree
 container-oci-which = name an image: lxc-create -t oci -n NAME -- --url oci:DIRECTORY[:TAG], or a tar file
 container-oci-registry = a world has no network and cannot fetch { $value }; run `docker save -o image.tar IMAGE` on the host and use that file
 container-oci-not-image = this is not an image: it has neither index.json (OCI) nor manifest.json (docker save). For a plain root file system, use `-t local`
-container-oci-no-tag = the image has no tag `{ $value }`; omit the tag to use the first one
-container-oci-platform = the image has no variant for linux/{ $value }; save it again for that platform
+container-oci-no-tag = the image has no tag `{ $value }`; omit the tag to use the first image
+container-oci-platform = the image has no variant for linux/{ $value }; save the image again for that platform
 container-oci-layer-count = the image has { $value } layers; it must have between 1 and { $most }
-container-oci-diff-ids = the image is damaged: its manifest and its configuration list different numbers of layers; save it again
+container-oci-diff-ids = the image is damaged: its manifest and its configuration list different numbers of layers; save the image again
 container-oci-not-sha256 = the image uses the digest `{ $value }`, but only SHA-256 digests can be verified
-container-oci-missing = the image is incomplete: { $value } is missing; save it again
+container-oci-missing = the image is incomplete: { $value } is missing; save the image again
 container-oci-outside = the image refers to { $value }, which is not a regular file inside the image
 container-oci-json = the image is damaged: { $value }: { $why }
-container-oci-digest = the image is damaged: { $value } should have the digest { $stated } but has sha256:{ $computed }; save it again
+container-oci-digest = the image is damaged: { $value } should have the digest { $stated } but has sha256:{ $computed }; save the image again
 container-oci-variable = the image sets the variable `{ $value }`, which is not of the form NAME=VALUE
-container-oci-user = warning: the image names the user `{ $value }`, but the container's program runs as root; set lxc.init.uid to change that
+container-oci-user = warning: the image names the user `{ $value }`, but the container's program runs as root; set lxc.init.uid to run it as another user
 container-oci-made = { $layers ->
         [one] The image's layer is a read-only branch
        *[other] The image's { $layers } layers are read-only branches
     } of a union. The container writes to its own branch.
 container-archive-too-large = the contents exceed the limit of { $value }
-container-archive-invalid = cannot unpack it as a tar archive: { $value }
-container-no-decompressor = { $value } needs the program { $program }; install it on the host, or compress the file with gzip
+container-archive-invalid = cannot unpack the file as a tar archive: { $value }
+container-no-decompressor = { $value } needs the program { $program }; install that program on the host, or compress the file with gzip
 
 # Package managers.
 package-usage = Usage in a world: { $value }

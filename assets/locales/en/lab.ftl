@@ -8,7 +8,7 @@ record-exists = { $folder } already exists; choose another name
 ## Errors in lab files
 
 lab-none-here = no lab found; a lab is a subfolder that contains a lab.yaml
-lab-name-parent-folder = this folder is a single lab; give its parent folder instead
+lab-name-parent-folder = this folder is a single lab; specify its parent folder instead
 lab-too-deep = brackets are nested more than { $limit } levels deep
 lab-did-you-mean = did you mean `{ $name }`?
 lab-yaml-key = end a key with a colon and a space, and indent the continuation lines of a text
@@ -19,16 +19,16 @@ lab-yaml-quotes = put quotes around a text that contains braces, a colon or othe
 lab-unknown-schema = schema { $schema } is not supported, expected 1
 lab-too-many-nodes = a world can have at most { $limit } nodes
 lab-too-many-points = a step can have at most { $limit } points
-lab-check-extra-key = unexpected `{ $key }`: a check has exactly one kind; combine checks with `all`
-lab-check-missing = the check has no kind, expected one of { $names }
+lab-check-extra-key = unexpected `{ $key }`: a check has exactly one kind; combine several checks with `all`
+lab-check-missing = the check does not specify its kind, expected one of { $names }
 lab-action-extra-key = unexpected `{ $extra }` next to `{ $key }`; start a new list item for each action
 lab-not-a-command = `{ $line }` is not a command: { $why }
 lab-not-a-duration = `{ $text }` is not a duration such as 500ms, 20s or 2m
 lab-unknown-placeholder = unknown placeholder `{ $word }`, expected a selector ({ $selectors }) or one of: { $names }
 lab-unknown-machine = this lab has no `{ $word }`, expected a process or one of: { $names }
 lab-unknown-path = no command in this lab creates `{ $path }`
-lab-not-leader = `leader` always means the current leader; use `was:leader` for the previous one
-lab-unknown-event = `{ $word }` is not a kind of event, expected `who` and one of { $names }
+lab-not-leader = `leader` always means the current leader; use `was:leader` for the previous leader
+lab-unknown-event = `{ $word }` is not a kind of event, expected the key `who` and one of { $names }
 lab-unknown-event-word = no event has `{ $word }` at this position
 lab-event-two-kinds = an event pattern can have only one key besides `who`
 lab-duplicate-step = two steps are called `{ $step }`
@@ -37,7 +37,7 @@ lab-no-checks = a step needs at least one check
 lab-no-commands = a step needs `do` or `solve`
 lab-unknown-question = there is no question `{ $question }` in this step, expected one of: { $names }
 lab-answer-not-an-option = the answer `{ $answer }` is not an option of question `{ $question }`
-lab-after-queries = `{ $check }` cannot be used in `after`, because it sends a request or runs a command
+lab-after-queries = `{ $check }` cannot be used in `after`, because that check sends a request or runs a command
 lab-step-text-missing = step `{ $step }` has no `{ $text }` in any language
 lab-question-text-missing = question `{ $question }` has no `ask` in any language
 lab-message-missing = add `{ $key }` under `says` in the texts of step `{ $step }`
@@ -86,11 +86,11 @@ lab-test-unrecognized = the mistake is not recognized; { $why }
 lab-test-check-fails = check { $number } ({ $check }) fails: { $why }
 lab-test-result = expected: { $expected } observed: { $observed }
 lab-person-timeout = the screen did not respond
-lab-person-dead-end = the screen offers nothing to do, or the check keeps failing
+lab-person-dead-end = the screen suggests no next action, or the check keeps failing
 lab-person-refused = the right answer to `{ $question }` was rejected
 lab-person-accepted = the step passed with a wrong answer to `{ $question }`
 lab-person-stuck = the screen asks for a restart although every command was run in order
-lab-person-not-done = the command was typed as displayed but was not ticked: { $line }
+lab-person-not-done = the command was typed as displayed but was not marked as done: { $line }
 
 ## Help
 
@@ -99,7 +99,7 @@ help-lab-examples =
       terrarium lab list                  list the labs and your progress
       terrarium lab new mine              create a lab from an example
       terrarium lab record mine           create a lab from a shell session
-      terrarium lab lint mine             check its files for errors
+      terrarium lab lint mine             check the lab's files for errors
       terrarium lab test mine             test every step and known mistake
       terrarium lab test --as-person      test through the real screen
       TERRARIUM_LABS=. terrarium          do the labs in this folder

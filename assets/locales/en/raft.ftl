@@ -30,7 +30,7 @@ raft-data-owner = { $path } belongs to node { $owner }; give each node its own f
 raft-data-io = cannot access the Raft log in { $path }: { $why }
 raft-data-damaged = { $path } is damaged; restore it from a backup, or move it away to start this node with an empty log. The file was not changed.
 raft-data-migrated = converted { $path } to the current format; the original is kept as { $backup }
-raft-data-unused = { $path } is from an earlier release and is not used, because raft.wal has a different log. To use the older log, stop all nodes and move each node's raft.wal away.
+raft-data-unused = { $path } is from an earlier release and is not used, because the newer file raft.wal contains a different log. To use the older log, stop all nodes and move each node's raft.wal away.
 
 help-node-examples =
     Start three nodes, each in its own terminal:

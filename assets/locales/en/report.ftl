@@ -68,7 +68,7 @@ report-figure-omitted = { $n } minor { $n ->
         [one] row is
        *[other] rows are
     } omitted.
-report-figure-legend = Time runs downwards. Solid arrows are requests, dashed arrows are replies, and a thick lane is a leader or candidate. Heartbeats are omitted.
+report-figure-legend = Time runs downwards. Solid arrows are requests, dashed arrows are replies, and a thick vertical line marks a leader or candidate. Heartbeats are omitted.
 report-table = Table { $n }. { $title }
 report-more-lines = [… { $n } more { $n ->
         [one] line
@@ -156,7 +156,7 @@ sequence-refuse-voted = { $who } { $n ->
 sequence-refuse-term = { $who } { $n ->
         [one] refuses
        *[other] refuse
-    } { $candidate }: its term is out of date
+    } { $candidate }: the candidate's term is out of date
 sequence-asked = A client sends { $text } to { $who }
 sequence-forwarded = { $who } { $n ->
         [one] forwards
@@ -226,14 +226,14 @@ report-inside = files written inside a lab's world are not kept; leave the lab f
 report-writes = Writing your report.
 report-written = Your report is in { $file }. To hand it in, run: terrarium submit
 report-not-ours = { $file } already exists and was not written by Terrarium; choose another name with --out
-report-same-file = { $file } is the submission itself, and replacing it would destroy its evidence; choose another name with --out
-report-copy-kept = { $file } may have been edited, so it was kept and the new copy has another name.
+report-same-file = { $file } is the submission itself, and overwriting the submission would destroy its evidence; choose another name with --out
+report-copy-kept = { $file } may have been edited, so it was not overwritten. The new copy was saved under another name.
 report-hand-in = To hand in your report, run `terrarium submit`, which adds your evidence.
 report-to-write = You have written { $n } of { $of } essays. `terrarium explain` lists the essays, and `terrarium explain LAB` opens one in your editor.
-report-nobody = The report has no name on it. Add yours with: terrarium report --name NAME
+report-nobody = The report has no name on it. Add your name with: terrarium report --name NAME
 report-no-file = { $path } does not exist. The FILE argument names a submission to read. To write your own report, run `terrarium report` with no file.
 report-unreadable = { $path }: { $why }
-report-unknown-labs = These labs are not loaded: { $labs }. Their evidence and essays are part of the submission, but are missing from the report's pages. To show these labs, use the course file or set TERRARIUM_LABS.
+report-unknown-labs = These labs are not loaded: { $labs }. The evidence and essays for these labs are part of the submission, but are missing from the report's pages. To show these labs, use the course file or set TERRARIUM_LABS.
 report-damaged-log = { $n } { $n ->
         [one] record
        *[other] records
@@ -244,14 +244,14 @@ report-damaged-log = { $n } { $n ->
 report-prints = Creating the PDF with { $printer }; this takes a few seconds.
 report-no-printer = no program that can create a PDF was found (looked for { $names }); open the HTML file in a browser and print it
 report-print-failed = { $printer } could not create the PDF ({ $why }); open the HTML file in a browser and print it
-report-commands-legend = Commands marked [x] appear in the report. Change that with --hide NUMBER or --show NUMBER.
+report-commands-legend = Commands marked [x] appear in the report. Use --hide NUMBER to leave a command out, or --show NUMBER to include one.
 report-no-command = there is no command `{ $number }`; `terrarium report --commands` lists the numbers
 report-hidden = Hidden commands are left out of the report, but remain in the evidence that your teacher receives.
 
 # Saved progress.
 progress-not-saved = Your progress is not being saved: { $why }
 progress-evidence-not-saved = The evidence for this step could not be saved in { $folder }: { $why }
-progress-set-aside = This lab's progress file was damaged, so the lab starts from the beginning. The file was kept as { $path }, and the steps you passed still count.
+progress-set-aside = This lab's progress file was damaged, so the lab starts from the beginning. The damaged file was kept as { $path }, and the steps you passed still count.
 
 # `terrarium submit`.
 submit-nobody = you have not joined a course. Run `terrarium course join KEY NUMBER --name NAME`, where KEY is the course file or key from your teacher and NUMBER is your student number
@@ -262,15 +262,15 @@ submit-holds =
         [one] one passed step
        *[other] { $steps } passed steps
     }: events, answers and hints opened;
-      · the commands you ran in those steps ({ $typed }) and the start of their output,
+      · the commands you ran in those steps ({ $typed }) and the beginning of each command's output,
         including commands that the report does not show;
       · your essays ({ $words } of { $asked }).
-    It contains nothing else from this machine, and nothing is sent anywhere.
+    The file contains nothing else from this machine, and nothing is sent anywhere.
 submit-nothing = You have not passed any step yet, so this submission earns no points.
 submit-no-evidence = { $n } passed { $n ->
         [one] step has
        *[other] steps have
-    } no evidence, because early releases did not record any. The report marks such steps. Restart them and pass them again to earn their points.
+    } no evidence, because early releases did not record any. The report marks such steps. To earn the points, restart each marked step and pass it again.
 submit-ask = Write the files? [y/N]
 submit-cancelled = cancelled; nothing was written
 submit-too-large = the submission would be larger than the limit of { $limit }; shorten your essays or leave out --appendix
@@ -284,9 +284,9 @@ course-is = You have joined as { $who }.
 course-labs = Labs that count: { $labs }
 course-no-number = `{ $number }` is not a student number, because it has no digits
 course-no-key = the course key is empty; ask your teacher for the course file or key
-course-key = The course key is `{ $key }`. Check that it matches the key from your teacher; otherwise your submission will be flagged.
+course-key = The course key is `{ $key }`. Check that it matches the key from your teacher. If the keys differ, your submission will be flagged for review.
 course-none = You have not joined a course. Run `terrarium course join KEY NUMBER --name NAME`, where KEY is the course file or key from your teacher.
-course-begun = You started these labs before joining, so they do not use the values generated for you: { $labs }. Your teacher will see this when grading. To use your own values, restart each lab (Esc x, then Enter) and repeat its steps.
+course-begun = You started these labs before joining the course, so they do not use the names and values generated for you: { $labs }. Your teacher will see a note about these labs when grading. To use your own values, restart each lab (Esc x, then Enter) and repeat its steps.
 course-file-invalid = { $path }: { $why }
 course-file-extension = the name of a course file must end in .yaml, but { $path } does not
 course-file-newer = it has schema { $found }, but this release reads only schema 1; upgrade Terrarium
@@ -294,7 +294,7 @@ course-file-nested = more than { $limit } brackets are open at once; check that 
 course-file-colon = line { $line } has a full-width colon; write an ASCII colon followed by a space
 course-file-no-key = `key` is empty; set it to any word
 course-file-no-labs = `labs` is empty; list at least one lab, or remove the field
-course-file-no-folder = { $folder } is not a folder with a lab.yaml. Students need the file that `terrarium course pack` prints, which includes the labs
+course-file-no-folder = { $folder } is not a folder with a lab.yaml. Students need a packed course file, which includes the labs; the teacher creates it with `terrarium course pack`
 course-file-pattern = `file_name: { $pattern }` has an unknown placeholder; use {"{number}"}, {"{name}"} or {"{class}"}
 course-file-name = the id and the file names of the lab `{ $lab }` must be non-empty and contain only letters, digits, `-`, `_` and `.`
 course-file-twice = the lab `{ $lab }` is listed twice
@@ -321,7 +321,7 @@ unreadable-damaged = it is truncated or damaged, or is a report without evidence
 unreadable-file-size = it is larger than { $limit }, the limit for a submission
 unreadable-large = its evidence unpacks to more than the limit of 64 MiB
 unreadable-newer = a newer release of Terrarium wrote it; upgrade Terrarium to read it
-unreadable-world = its evidence describes an impossible state
+unreadable-world = its evidence describes a state that cannot occur in a lab
 grade-look = To review
 grade-open = not passed
 grade-shown = only demonstrated by the program
@@ -330,7 +330,7 @@ grade-edited = evidence was edited
 grade-no_evidence = passed without evidence, which early releases did not record
 grade-if-own = if this is the student's own work: { $points } points
 grade-words = Submission by { $who }. Essays written: { $essays }. Your teacher grades the essays.
-grade-waits = Submission by { $who }. It has no points until your teacher has reviewed it.
+grade-waits = Submission by { $who }. The submission earns no points until your teacher has reviewed it.
 grade-sum =
     Labs that count (choose with --lab): { $labs }
     Students: { $all }; to review: { $look }; unreadable: { $unreadable }
@@ -346,7 +346,7 @@ ask-why = In “{ $step }” you were asked: { $ask } What happened in your run,
 
 # Review flags. Each id ends with the flag's name in the JSON output.
 doubt-unreadable = cannot be graded: { $why }
-doubt-copied = the same run as in { $from }
+doubt-copied = contains the same run as in { $from }
 doubt-words = shares a passage with { $file } (both students may have quoted the same source): “{ $words }”
 doubt-seed = uses the values of student { $of }: either this is that student's work, or the student number was mistyped when joining the course
 doubt-edited = { $pages ->
@@ -357,20 +357,20 @@ doubt-refuted = { $steps ->
         [one] one step is
        *[other] { $steps } steps are
     } not supported by the evidence
-doubt-number = { $file } has the same number but a different name; ask whose number it is
-doubt-another = submitted the work of { $of }; ask the student
-doubt-says = the page names { $who }, but the evidence names someone else
-doubt-page = the page was edited; `terrarium report FILE` regenerates it from the evidence
-doubt-edition = done with another version of these labs, and the work fails the checks in your version: { $labs }. Grade with the old lab files, or assign the points yourself
+doubt-number = { $file } has the same student number but a different name; ask both students whose number it is
+doubt-another = submitted the work of { $of }; ask the student to explain
+doubt-says = the report page names { $who }, but the evidence in the file names another student
+doubt-page = the page was edited; `terrarium report FILE` regenerates the page from the evidence
+doubt-edition = used another version of these labs: { $labs }. The work fails the checks in your version. Grade with the old lab files, or assign the points yourself
 doubt-unknown_lab = contains only work on unknown labs: { $labs }. Grade with the course file, or set TERRARIUM_LABS
-doubt-extra_lab = also contains work on unknown labs, which was not graded: { $labs }
+doubt-extra_lab = also contains work on unknown labs, and that work was not graded: { $labs }
 doubt-missing = submitted nothing
 doubt-not_on_roster = this student number is not on the roster
-doubt-old = done on { $day }, long before it was submitted
+doubt-old = the work was done on { $day }, long before it was submitted
 doubt-last = this file counts instead of the student's other file, { $other }
-doubt-given = this student's work was also submitted by { $by }; ask who copied it
+doubt-given = this student's work was also submitted by { $by }; ask both students who copied from whom
 doubt-key = joined with a different course key
-doubt-before = started before joining the course, or with another student number or course key: { $labs }
+doubt-before = these labs were started before joining the course, or with another student number or course key: { $labs }
 doubt-nobody = has no student number
 
 # The roster.
@@ -388,11 +388,11 @@ roster-twice = line { $line }: { $number } is listed for both { $other } and { $
 overview-title = Class overview
 overview-summary = Students: { $all }; graded: { $graded }. The median is { $median } of { $out_of } points.
 overview-steps = Hardest steps
-overview-steps-note = A student struggled if they started the step and then needed a hint or a demonstration, or did not pass.
+overview-steps-note = The Struggled column counts students who started the step and needed a hint, needed a demonstration or did not pass.
 overview-questions = Hardest questions
 overview-questions-note = Only each student's first answer counts. Names and values in a question differ between students.
 overview-all = All steps
-overview-all-note = Each column counts students.
+overview-all-note = Each value is a number of students.
 overview-none = None.
 overview-column-step = Step
 overview-column-struggled = Struggled
@@ -413,11 +413,11 @@ help-report-examples =
       terrarium report --hide 3.2.1     leave a command out of the report
       terrarium report 20231234.html    regenerate a submission's report
 
-    To replace a messy step in the report, restart it in the lab and pass it again. Your points do not change.
+    To replace a messy step in the report, restart that step in the lab and pass it again. Your points do not change.
 help-submit-examples =
     Examples:
       terrarium submit                      list the contents, ask, and write the files
-      terrarium submit --yes --out x.html   write them without asking
+      terrarium submit --yes --out x.html   write the files without asking
 
     The HTML file holds your report and the evidence for `terrarium grade`. Nothing is sent anywhere: you hand the file in yourself.
 help-explain-examples =
@@ -441,8 +441,8 @@ help-grade-examples =
       terrarium grade --course course.yaml --canvas download.zip > import.csv
       terrarium grade --course cloud-2026 --lab partition --lab union in/
 
-    A passed step earns its points, less a tenth for each hint. A step done after a demonstration earns half its points. Retries and wrong predictions cost nothing. Every check is repeated on the submitted evidence. You grade the essays yourself.
+    A passed step earns its points, minus 10% for each hint. A step done after a demonstration earns half its points. Retries and wrong predictions cost nothing. Every check is repeated on the submitted evidence. You grade the essays yourself.
 
     The course file says which labs are graded. If you give a course key and no --lab, each of the seven standard labs is graded if it appears in any submission. With a single submission, all seven are graded.
 
-    The hashes reveal evidence that was edited by hand, unless the student also recomputed the hashes. No file can show who was at the keyboard. --csv lists questions to ask each student about their own run. Include earlier submissions to detect copies of them.
+    The hashes reveal evidence that was edited by hand, unless the student also recomputed the hashes. No file can show who was at the keyboard. The --csv output therefore lists questions to ask each student about their own run. To detect work that was copied from earlier classes, pass those classes' submissions too.

@@ -20,7 +20,7 @@ clock-frozen = time is frozen
 pane-events = Events
 
 guide-finished = You have finished this lab. Press Tab to return to the list, then R to generate your report.
-guide-finished-tell = You have finished this lab. Press Tab to return to the list, then E to explain it in your own words and R to generate your report.
+guide-finished-tell = You have finished this lab. Press Tab to return to the list, then E to explain the lab in your own words and R to generate your report.
 guide-preparing = Preparing this step
 guide-showing = Showing the solution
 guide-stuck = This step could not be prepared: { $why }
@@ -86,15 +86,15 @@ volume-down = { $bricks ->
 }
 volume-goes-on = Reads and writes still work with { $up } of { $all } copies.
 volume-lacks = With { $up } of { $all } copies there is no quorum: reads and writes fail.
-volume-lost = The files stored there are unavailable.
+volume-lost = Files on offline bricks are unavailable.
 volume-behind = { $whom } missed changes to { $files ->
     [one] 1 file
    *[other] { $files } files
-}. The other bricks have recorded this.
+}. The other bricks recorded the missed changes.
 volume-unknown = { $path } was written directly to a brick, so it is not replicated.
 volume-moved = Migration: { $files } files moved, { $scanned } scanned
 volume-empty = No storage server is running yet.
-volume-split-why = Neither copy is known to be newer: you or a policy must choose one.
+volume-split-why = Neither copy is known to be newer: choose one by hand or with a policy.
 copy-old = stale
 copy-split = split-brain
 copy-missing = missing
@@ -106,7 +106,7 @@ container-summary = { $count ->
     [one] 1 container
    *[other] { $count } containers
 }, { $running } running.
-container-summary-rest = Each has its own root directory, processes and host name.
+container-summary-rest = Each container has its own root, processes and host name.
 container-sees = its view of /
 container-stopped = stopped
 container-running = running
@@ -202,7 +202,7 @@ why-older = (earlier causes are unknown)
 why-before = Earlier actions:
 why-broken = Faults in effect at that moment:
 why-majority = At that moment, at most { $most } of { $all } nodes were running and connected. Electing a leader or committing an entry requires a majority of { $need }.
-why-logs = Their logs at that moment:
+why-logs = The two nodes' logs at that moment:
 why-log-ends = ends with entry { $index } of term { $term }
 theme-dark = dark theme
 theme-light = light theme
@@ -236,7 +236,7 @@ verb-kill = kill the node (kill -9)
 verb-start = start the node
 verb-cut = disconnect the node
 verb-heal = reconnect the node, or all nodes
-verb-why = explain why that happened
+verb-why = explain why an event happened
 verb-time = rewind
 verb-decisive = replay the last key moment slowly
 verb-share = save this moment to a file (then Enter)
@@ -309,11 +309,11 @@ offer-again = press Esc u to try again
 offer-exit = type exit to return to the lab's shell
 offer-exercise = your turn: write the command yourself; Esc h gives a hint
 offer-watch = Esc c shows what is missing; Esc u restarts this step
-notes-starts = No demo is running. Start one in another terminal:
+notes-starts = No demo is running. Start a demo in another terminal:
 
     `terrarium demo LAB`
 
-    Its notes will appear here.
+    The demo's speaker notes will appear here.
 notes-types = PgDn will type
 notes-then = Next:
 hall-busy = waiting for the command; Ctrl-C stops it
@@ -334,7 +334,7 @@ again = Press { $key }: { $what }
 again-hint = show a hint, which costs 10% of this step's points
 again-share = save this moment to a file that you can share
 again-undo = restart this step and discard your work in it
-again-reset = restart this lab; passed steps stay in your report, and used hints still count
+again-reset = restart this lab; passed steps stay in your report, and used hints still cost points
 again-solve = show the solution; doing the step yourself afterwards earns half the points
 again-back = leave and stop { $what }, which is still running in the shell
 choose-none = This key works only on Raft nodes. Use lab kill NAME instead; lab status lists the names.
@@ -387,7 +387,7 @@ why-found_leader = it heard from the leader
 why-voted = it granted its vote
 why-split = no candidate won, and its timer expired again
 why-watched = its state when observation started
-why-stale_term = the term is out of date
+why-stale_term = the requested term is out of date
 why-already_voted = it has already voted
 why-log_not_up_to_date = the candidate's log is behind its own
 
@@ -397,7 +397,7 @@ paper-split = A candidate without a majority starts a new election when its time
 paper-won = A candidate that receives votes from a majority becomes the leader for that term (Raft paper, 5.2).
 paper-higher_term = A node that sees a higher term adopts it and becomes a follower (Raft paper, 5.1).
 paper-found_leader = A node that hears from the leader of its term follows that leader (Raft paper, 5.2).
-paper-voted = A node votes once per term, for the first candidate whose log is at least as up to date as its own (Raft paper, 5.2 and 5.4.1).
+paper-voted = A node votes once per term, for the first candidate whose log is at least as up to date as the voter's (Raft paper, 5.2 and 5.4.1).
 paper-already_voted = { paper-voted }
 paper-stale_term = A request with an out-of-date term is rejected (Raft paper, 5.1).
 paper-log_not_up_to_date = The log whose last entry has the later term is more up to date; if the terms are equal, the longer one is (Raft paper, 5.4.1).
@@ -405,7 +405,7 @@ paper-refused = A follower accepts entries only if its log contains the precedin
 paper-truncated = A follower deletes entries that conflict with the leader's log (Raft paper, 5.3).
 paper-committed = A leader commits an entry from its own term once a majority has stored it, then notifies the followers (Raft paper, 5.3 and 5.4.2).
 
-host-notice = This host does not allow namespaces ({ $reason }), so the lab is running directly on the host, on its own loopback addresses: n1 is { $address }, and the other nodes follow in order. Connect to n1 with `redis-cli -h { $address }`; `lab` works as usual. Run `terrarium doctor` to see how to enable namespaces.
+host-notice = This host does not allow namespaces ({ $reason }), so the lab is running directly on the host, on its own loopback addresses: n1 is { $address }, and the other nodes use the addresses that follow. Connect to n1 with `redis-cli -h { $address }`; `lab` works as usual. Run `terrarium doctor` to see how to enable namespaces.
 
 # The Raft diagram: message labels, node boxes, timeline, captions and legend
 tell-nothing = This lab does not require a written explanation.
@@ -466,9 +466,9 @@ say-vain = { $who } cannot win an election: { $reaches ->
 }
 say-split = The vote is split. The next node to time out starts term { $next }.
 say-refuses-old = { $who } refuses { $whom }: the requested term is already over.
-say-refuses-voted = { $who } refuses { $whom }: it already voted for { $voted } in this term.
-say-refuses-self = { $who } refuses { $whom }: it already voted for itself in this term.
-say-refuses-log = { $who } refuses { $whom }: its own log is more up to date.
+say-refuses-voted = { $who } refuses { $whom }, having voted for { $voted } in this term.
+say-refuses-self = { $who } refuses { $whom }, having voted for itself in this term.
+say-refuses-log = { $who } refuses { $whom }, whose log is less up to date.
 say-too-few = Only { $running } of { $all } nodes are running; a majority is { $need }.
 say-who-stands = The first node to time out starts an election.
 say-leader-gone = { $leader } has stopped sending heartbeats.
@@ -488,7 +488,7 @@ decided-with-noop = { $entry } is committed together with the no-op of term { $t
 decided-overwritten = { $who } removes { $entry }, which conflicts with the leader's log.
 decided-steps-down = { $who } sees a higher term and steps down.
 decided-falls-back = { $who } is no longer a candidate: { $whom } has won term { $term }.
-decided-refused = { $who } rejects entries from { $whom }: its log lacks the preceding entry.
+decided-refused = { $who } rejects entries from { $whom }: the preceding entry is missing.
 decisive-none = There is no earlier moment to show.
 say-leads = { $leader } leads term { $term }.
 say-stuck = { $entry } cannot be committed.
@@ -499,7 +499,7 @@ say-reaches-few = { $reaches ->
 say-copies = { $entry } has { $have } of the { $need } confirmed copies it needs.
 say-counts = { $entry } is stored on a majority.
 say-older = { $older } is not committed yet.
-say-older-why = { $older } is from an earlier term, so a majority is not enough.
+say-older-why = { $older } is from an earlier term, so copies alone do not commit it.
 say-committed = All entries in its log are committed.
 say-commit = A term { $term } entry commits once { $need } nodes confirm it.
 say-behind = { $peer } is missing entries, and { $leader } is sending them.
@@ -512,7 +512,7 @@ say-hold = Messages from { $leader } to { $deaf } are being held.
 say-deaf = A follower that gets no heartbeats times out and starts an election.
 say-noop = A new leader starts its term with an empty entry, the no-op.
 say-frozen = Time is frozen, so all timers are stopped.
-say-heartbeats = Its heartbeats keep resetting the followers' election timers.
+say-heartbeats = The leader's heartbeats keep resetting the followers' timers.
 sign-follower = waits for heartbeats
 sign-candidate = needs 3 of 5 votes
 sign-leader = fully highlighted
@@ -525,7 +525,7 @@ sign-yes = granted, or stored
 sign-no = refused
 sign-held = a held message
 sign-empty = A log is a list of commands. Each cell shows the term of one entry.
-sign-lit = Bright is settled; dim is not. A partition splits the background.
+sign-lit = Dim entries are not committed. A partition splits the background.
 
 help-demo-examples =
     Examples:
@@ -546,7 +546,7 @@ settings-unusable = warning: language and theme are not being loaded or saved: {
 full-width-character = This command contains { $found } ({ $code }), which the shell does not treat as { $ascii }.
     Switch your input method to English and type { $ascii } instead.
 full-width-space = This command contains a full-width or non-breaking space ({ $code }).
-    The shell does not split words there: replace it with an ordinary space.
+    The shell does not split words at that character. Replace it with an ordinary space.
 # The timeline and the union diagram
 timeline-title = History
 timeline-earlier = +{ $n } earlier
@@ -574,7 +574,7 @@ playground-volume-brief = Try `lab kill server2`, then `echo hi > /mnt/gv0/new`,
 playground-container-brief = Try `lxc-ls -f`, `lxc-start -n NAME` or `lxc-attach -n NAME`.
 playground-keys = Tab switches panes. Esc x resets the playground. `lab help` lists all commands.
 playground-raft =
-    Five Raft nodes, n1 to n5, replicate a key-value store. Write to it:
+    Five Raft nodes, n1 to n5, replicate a key-value store. Write to the store:
 
     `lab client n1 SET x 5`
 
@@ -591,11 +591,11 @@ playground-raft =
 playground-union =
     /mnt/union merges three directories, called branches: /srv/upper (writable), /srv/middle and /srv/lower.
 
-    Changing a file from a read-only branch copies it up:
+    Changing a file from a read-only branch copies it to /srv/upper:
 
     `echo more >> /mnt/union/notes`
 
-    Deleting such a file creates a whiteout, a marker that hides it:
+    Deleting a file from a read-only branch creates a whiteout, a marker that hides the file:
 
     `rm /mnt/union/readme`
     `ls -A /srv/upper`

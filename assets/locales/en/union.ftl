@@ -5,7 +5,7 @@ union-attribute-inapplicable = branch attribute +{ $word } does not apply to thi
 union-attribute-unsupported = branch attribute +{ $word } is not supported and is ignored
 union-unknown-option = unsupported option "{ $option }"; branches are written as dirs=DIR:DIR (see mount.aufs --help)
 union-option-ignored = ignoring the unsupported option "{ $option }"
-union-nodirperm1 = nodirperm1 has no effect: only the top copy of a directory is checked for permissions
+union-nodirperm1 = nodirperm1 has no effect: the union checks a directory's permissions only in the topmost branch that has the directory
 union-needs-directory = "{ $option }": expected a directory, as in append:/dir=ro
 union-needs-value = "{ $option }": expected a value after "="
 union-bad-add = "{ $option }": expected add:INDEX:DIR[=PERM]
@@ -27,7 +27,7 @@ union-overlap = { $path } overlaps the branch { $other }; choose directories tha
 union-writable-root = / contains the other branches, so it must be read-only; use /=ro
 union-duplicate-branch = { $path } is already a branch; list each directory once
 union-too-many-branches = a union can have at most { $limit } branches
-union-branch-busy = { $path } is in use: { $user } is open, mapped or a working directory; close it and try again
+union-branch-busy = { $path } is in use: { $user } is open, is memory-mapped or is the working directory of a process; close it and try again
 union-deleted-file = a deleted file
 union-branch-open = cannot open the branch { $path }: { $why }
 union-branch-not-directory = the branch { $path } is not a directory
@@ -36,10 +36,10 @@ union-mount-needs-root = { $why }; mount as root, or inside a world (`terrarium 
 union-mount-failed = mount(2) failed: { $why }
 union-remount-busy = { $why }; close the files that are open for writing and try again
 union-passthrough-kernel = passthrough: this kernel does not support it (Linux 6.9 with CONFIG_FUSE_PASSTHROUGH is needed); mount without this option
-union-passthrough-root = passthrough: only the host's root can use it, and only outside a world; mount without this option
+union-passthrough-root = passthrough: only the host's root user can use this option, and only outside a world; mount without this option
 union-passthrough-busy = a file is open with passthrough; close it and try again
 union-mount-only = { $option } cannot be added by a remount; unmount the union and mount it with this option
-union-unknown-query = unknown query `{ $query }`; a union answers `union`, `server PATH` and `check BRANCH`
+union-unknown-query = unknown query `{ $query }`; the valid queries are `union`, `server PATH` and `check BRANCH`
 union-not-mounted = { $path } is not a running union mount ({ $why }); `lab union` lists the unions
 union-no-process = cannot start the mount process
 union-process-exited = the mount process exited before it was ready
