@@ -47,7 +47,7 @@ pub fn main(words: &[OsString]) -> ExitCode {
     if args.machines.is_real() {
         return super::real::screen(&args.machines);
     }
-    // `--demo` without a value means that any world will do, so open the playground.
+    // `--demo` without a value names no lab, so open the playground.
     let playground = args.playground || args.demo == Some(None);
     let lab = args.demo.flatten();
     // Before `terrarium demo` existed, `--demo` took the folder of a journal.

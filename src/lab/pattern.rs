@@ -4,9 +4,9 @@
 //! It matches an event if every field that it names is present and equal. Three kinds of strings
 //! are special:
 //!
-//! * `$c` matches any value except null, and must match the same value everywhere else. "A node
-//!   became a candidate and then the leader of the same term" is two patterns that share `$c` and
-//!   `$t`.
+//! * A variable such as `$c` matches any value except null, and all its occurrences must match the
+//!   same value. For example, "a node became a candidate and then the leader of the same term" is
+//!   written as two patterns that share `$c` for the node and `$t` for the term.
 //! * A selector (`leader`, `was:leader`) is resolved in fields that name a machine, such as `who`.
 //! * `*part*other*` matches a text that contains these parts in order. `*part` matches a suffix.
 //!
@@ -27,9 +27,9 @@ use serde_json::Value;
 use super::text::tr;
 use crate::world::What;
 
-/// Returns an error for the first name in a pattern that is not valid at that position in any
-/// event. Each path through the pattern is deserialized as an event, so serde supplies the valid
-/// names.
+/// Returns an error for the first field name or value in a pattern that no event can have at that
+/// position. To find it, each path from the pattern's root to a leaf is deserialized as an event,
+/// and serde's error lists the valid names.
 fn unknown_word(pattern: &Value) -> Option<String> {
     leaf_paths(pattern).iter().find_map(|way| {
         let mut field = None;
@@ -130,7 +130,8 @@ impl Pattern {
         Some(Self { who, what: replaced("", &self.what, words)? })
     }
 
-    /// Matches an event, and returns `bound` extended with the new bindings.
+    /// Matches the pattern against an event. On success, returns the bindings in the `bound`
+    /// argument together with the new ones.
     fn fits<'a>(
         &self,
         who: &str,

@@ -7,7 +7,7 @@
 //! * it also passes after each alternative solution;
 //! * each known mistake produces its own message.
 //!
-//! Every case starts with the step's setup, which also tests restarting the step.
+//! Every case starts by running the step's setup again, so restarting the step is tested too.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -224,8 +224,8 @@ impl Run<'_> {
     }
 
     /// Verifies that the step fails before any work is done, and that no prediction is resolved
-    /// yet. If the step has checks other than those of its questions, one of these checks must
-    /// fail.
+    /// yet. An unanswered question always fails its own check, so if the step has other checks, one
+    /// of those must fail too.
     fn untouched(&self, context: &Context) -> Result<(), String> {
         let context = context.now();
         if let Some(early) = self

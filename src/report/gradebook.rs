@@ -109,7 +109,7 @@ pub(crate) fn xlsx(grades: &[Grade], course: &Course, texts: &Texts) -> Result<V
                     worksheet.write_number(row, column, points)?;
                 }
                 Cell::Text(text) => {
-                    // Excel shows a long cell in the text format as "####".
+                    // Excel shows "####" instead of a long value if the cell has the text format.
                     let format = match (row, column) {
                         (0, _) => &heading,
                         (_, 0) => &as_text,
