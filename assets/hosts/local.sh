@@ -53,7 +53,7 @@ hub() {
     mount -t proc proc /proc
     mount -t tmpfs -o mode=700 terrarium /run
     mkdir $dir
-    cp machine.sh systemctl lxc-debian $dir
+    cp machine.sh systemctl etcdctl lxc-debian $dir
     cd $dir
     ssh-keygen -q -t ed25519 -N '' -C terrarium -f key
     printf '%s\n' "RUN=$run" "ENGINES='${ENGINES-gluster}'" NETWORK=own SSH_PORT=22 \

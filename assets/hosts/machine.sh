@@ -118,7 +118,7 @@ switch_root() {
     ln -s fd/1 "$root/dev/stdout"
     ln -s fd/2 "$root/dev/stderr"
     mkdir -p "$root"/run/{host,machine,sshd,gluster}
-    cp "$dir"/{hosts,key,key.pub,systemctl,lxc-debian} "$root/run/machine"
+    cp "$dir"/{hosts,key,key.pub,systemctl,etcdctl,lxc-debian} "$root/run/machine"
     cd "$root"
     pivot_root . run/host
     cd /
@@ -135,12 +135,22 @@ configure() {
     echo "$server" >/proc/sys/kernel/hostname
     [ "$NETWORK" = host ] || ip link set lo up
     chmod 1777 /tmp /var/tmp
-    mkdir -p /data/brick{1,2,3} /var/log/glusterfs /usr/local/sbin
+    mkdir -p /data/brick{1,2,3} /var/log/glusterfs /usr/local/{bin,sbin,lib}
     rm -f /etc/{hosts,hostname,resolv.conf,nsswitch.conf}
     { echo 127.0.0.1 localhost; cat /run/machine/hosts; } >/etc/hosts
     echo "$server" >/etc/hostname
     printf '%s: files\n' passwd group shadow hosts services protocols >/etc/nsswitch.conf
     install /run/machine/systemctl /usr/local/sbin/systemctl
+    if [[ $ENGINES == *etcd* && ! -e /usr/local/lib/etcdctl ]]; then
+        local program
+        program=$(command -v etcdctl)
+        if [ "$program" = /usr/local/bin/etcdctl ]; then
+            mv "$program" /usr/local/lib/etcdctl
+        else
+            ln -s "$program" /usr/local/lib/etcdctl
+        fi
+        install /run/machine/etcdctl /usr/local/bin/etcdctl
+    fi
     if [ -f /etc/glusterfs/glusterd.vol ]; then
         sed -i -e '/option \(base\|max\)-port\|bind-address\|listen-port\|working-directory/d' \
             -e '/^end-volume/i option working-directory /var/lib/glusterd' \
@@ -176,12 +186,10 @@ PermitRootLogin prohibit-password
 DisableForwarding yes
 PrintLastLog no
 MaxStartups 100
-SetEnv PATH=$PATH ${ETCD_SETTINGS[*]}
+SetEnv PATH=$PATH
 END
     "$(command -v sshd)" -f /run/machine/sshd_config -E /var/log/sshd.log
 }
-
-ETCD_SETTINGS=(ETCDCTL_API=3 ETCDCTL_ENDPOINTS=127.0.0.1:23790)
 
 # Replaces this process with a command in the machine. The status is 255 if it is not running.
 enter() {
@@ -189,8 +197,7 @@ enter() {
     echo 0 >"$cgroup/init.scope/cgroup.procs"
     umask 022
     exec nsenter --target "$pid" --mount --pid --uts --ipc --net --cgroup env -i --chdir=/root \
-        PATH="$PATH" HOME=/root USER=root LANG=C.UTF-8 TERM="${TERM:-dumb}" \
-        "${ETCD_SETTINGS[@]}" "$@"
+        PATH="$PATH" HOME=/root USER=root LANG=C.UTF-8 TERM="${TERM:-dumb}" "$@"
 }
 
 # Runs a script that is encoded in Base64. The encoding protects it from the login shell of an SSH

@@ -45,9 +45,10 @@ const COMMAND_LIMIT: Duration = Duration::from_secs(20);
 const REPLY_MARGIN: Duration = Duration::from_secs(8);
 
 /// The scripts that a machine needs, by file name.
-const SCRIPTS: [(&str, &str); 3] = [
+const SCRIPTS: [(&str, &str); 4] = [
     ("machine.sh", include_str!("../../../assets/hosts/machine.sh")),
     ("systemctl", include_str!("../../../assets/hosts/systemctl")),
+    ("etcdctl", include_str!("../../../assets/hosts/etcdctl")),
     ("lxc-debian", include_str!("../../../assets/hosts/lxc-debian")),
 ];
 
