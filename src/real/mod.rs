@@ -12,6 +12,7 @@
 
 mod adapter;
 pub(crate) mod entrance;
+mod etcd;
 mod gluster;
 pub(crate) mod hosts;
 mod relay;

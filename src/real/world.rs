@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::adapter::Adapter;
+use super::etcd::Etcd;
 use super::gluster::Gluster;
 use super::hosts::{Engine, HostsError, Machines, Needs};
 use super::{entrance, relay};
@@ -74,7 +75,7 @@ impl RealWorld {
         }
         machines.run("server1", PREPARE, Duration::from_secs(20)).map_err(|it| it.message())?;
         let adapter: Box<dyn Adapter> = match needs(lab).engines.contains(&Engine::Etcd) {
-            true => return Err(Message::new("real-lab-unsupported").with("lab", &lab.id)),
+            true => Box::new(Etcd::default()),
             false => Box::new(Gluster::default()),
         };
         let (events, queue) = Events::channel();
