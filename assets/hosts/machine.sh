@@ -156,6 +156,8 @@ configure() {
             -e '/^end-volume/i option working-directory /var/lib/glusterd' \
             -e '/^end-volume/i option base-port 24100\noption max-port 24199' \
             /etc/glusterfs/glusterd.vol
+        # No lab uses geo-replication, and setting it up makes glusterd start slowly.
+        rm -f /usr/lib*/{*/,}glusterfs/gsyncd
     fi
     if [ -d /usr/share/lxc/templates ]; then
         install /run/machine/lxc-debian /usr/share/lxc/templates/lxc-debian

@@ -82,9 +82,8 @@ steps:
         is: 'no'
         after: &stepped-down {node: {who: server3, is: follower}}
     checks:
-      - &isolated
-        as: isolated
-        all:
+      - as: isolated
+        all: &cuts
           - link: {from: server3, to: server1, is: cut}
           - link: {from: server3, to: server2, is: cut}
       - &majority {one_leader: {not: [server3]}}
@@ -100,7 +99,7 @@ steps:
     points: 30
     allow: [cut]
     ready:
-      - *isolated
+      - all: *cuts
       - *majority
       - *stepped-down
       - client: {node: leader, words: 'GET {key}', is: '{old}'}
@@ -140,7 +139,7 @@ steps:
       - *refused
       - *stale
     mistakes:
-      - when: {not: *isolated}
+      - when: {not: {all: *cuts}}
         say: healed-early
         restart: true
         at_once: true
@@ -150,7 +149,7 @@ steps:
     points: 15
     allow: [cut]
     ready:
-      - *isolated
+      - all: *cuts
       - *majority
       - client: {node: leader, words: 'GET {key}', is: '{new}'}
     setup:

@@ -81,14 +81,7 @@ impl Machines {
         self.servers.iter().find(|(name, _)| name == server).map(|(_, address)| *address)
     }
 
-    /// Returns the SSH destination of `server`, or `None` for a local machine.
-    pub fn destination(&self, server: &str) -> Option<&str> {
-        match &self.place {
-            Place::Local(_) => None,
-            Place::Remote(run) => run.host(server).map(|host| &*host.destination),
-        }
-    }
-
+    /// Returns true if the machines are on this computer.
     pub fn is_local(&self) -> bool {
         matches!(self.place, Place::Local(_))
     }
@@ -127,17 +120,6 @@ impl Machines {
     /// exit status is 255 if the server is unreachable.
     pub fn command(&self, server: &str, script: &str, terminal: bool) -> Command {
         self.machine_script(&["script", server, &BASE64_STANDARD.encode(script)], terminal)
-    }
-
-    /// Blocks cluster traffic between the groups, replacing any earlier partition.
-    pub fn partition(&self, groups: &[Vec<String>], lasts: Duration) -> Result<(), HostsError> {
-        let mut pairs = BTreeSet::new();
-        for (index, group) in groups.iter().enumerate() {
-            for other in groups[..index].iter().flatten() {
-                pairs.extend(group.iter().map(|server| (server.clone(), other.clone())));
-            }
-        }
-        self.block(&pairs, lasts)
     }
 
     /// Blocks cluster traffic in both directions between the servers of each pair, replacing any

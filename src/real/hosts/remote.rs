@@ -47,7 +47,7 @@ impl Run {
         Self { id, connections, hosts_file, targets, is_closed: Mutex::new(false) }
     }
 
-    pub fn host(&self, server: &str) -> Option<&Host> {
+    fn host(&self, server: &str) -> Option<&Host> {
         self.targets.iter().map(|target| &target.host).find(|host| host.server == server)
     }
 
