@@ -21,7 +21,6 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Deserializer, de};
 
 use super::check::{Check, CheckVisitor, Context, Needs, PATIENCE};
-use super::real_machines;
 pub use super::reset::Reset;
 use super::selector::Scene;
 use super::text::tr;
@@ -266,9 +265,6 @@ pub fn act_all(actions: &[Action], context: &Context) -> Result<(), String> {
             return Err("cancelled".into());
         }
         action.act(&context)?;
-        if matches!(action, Action::Shell(_)) {
-            real_machines::refresh(&*context.stage);
-        }
         if matches!(action, Action::Calm | Action::Settle) {
             context.start = context.stage.world();
         }
@@ -380,7 +376,8 @@ fn all_follow(context: &Context) -> Result<(), String> {
 fn is_new(world: &World) -> bool {
     let is_new =
         |(name, node): (&Name, &Node)| world.runs(name) && node.term <= 1 && node.last() <= 1;
-    world.raft.nodes.iter().all(is_new) && world.links.rules.is_empty() && !world.frozen
+    let has_no_faults = world.links.rules.is_empty() && !world.safety.was_weakened;
+    world.raft.nodes.iter().all(is_new) && has_no_faults && !world.frozen
 }
 
 /// Freezes the clocks and empties the links, so that the next message on each link is one that the

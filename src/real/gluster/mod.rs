@@ -28,7 +28,7 @@ use crate::world::{Command, Name};
 /// The time limit of one survey.
 const SURVEY_LIMIT: Duration = Duration::from_secs(20);
 /// How often glusterd is queried even though nothing suggests a change.
-const REQUERY: Duration = Duration::from_secs(10);
+const REQUERY: Duration = Duration::from_secs(15);
 
 #[derive(Default)]
 pub(super) struct Gluster {
