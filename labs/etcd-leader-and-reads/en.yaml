@@ -28,8 +28,8 @@ steps:
       All members name the same leader and term. Any member accepts a write, because a follower
       forwards the write to the leader.
 
-      The log shows your write as `SET {key} {old}`. The entries before it record the cluster's
-      configuration, apart from the empty entry (no-op) that each new leader appends.
+      `lab log server1` shows your write as `SET {key} {old}`. The entries before it record the
+      cluster's configuration, apart from the empty entry (no-op) that each new leader appends.
     says:
       asked: You have asked the members for their status.
     predict:

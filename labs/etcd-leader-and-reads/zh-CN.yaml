@@ -21,7 +21,7 @@ steps:
     debrief: |
       所有成员报告的 leader 和 term 都相同。任何成员都能接受写请求，因为 follower 会把请求转发给 leader。
 
-      你的写入在日志中显示为 `SET {key} {old}`。它之前的条目记录的是集群配置，以及每个新 leader 都会追加的空条目（no-op）。
+      在 `lab log server1` 的输出中，你的写入显示为 `SET {key} {old}`。它之前的条目记录的是集群配置，以及每个新 leader 都会追加的空条目（no-op）。
     says:
       asked: 已查询各成员的状态。
     predict:

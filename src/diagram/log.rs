@@ -9,7 +9,7 @@ use ratatui::style::{Modifier, Style};
 
 use super::canvas::Canvas;
 use super::theme::{Paint, Theme};
-use super::width::{columns, head, left};
+use super::width::{columns, head, left, short_name};
 use crate::i18n::Texts;
 use crate::raft::{EntryView, Index, Term};
 use crate::world::World;
@@ -110,7 +110,8 @@ pub fn draw(canvas: &mut Canvas<'_>, world: &World, texts: &Texts) {
     let column = |i: usize| area.x + before + wide * u16::try_from(i).unwrap_or(0);
     for (i, name) in nodes.keys().enumerate() {
         let inset = u16::from(wide == 4);
-        canvas.fit(column(i) + inset, area.y, wide, name, theme.of(Paint::Dim));
+        let name = short_name(name, wide.into());
+        canvas.fit(column(i) + inset, area.y, wide, &name, theme.of(Paint::Dim));
     }
     let text = column(nodes.len()) + 1;
     let space = area.right().saturating_sub(text + 1).max(1);

@@ -9,7 +9,7 @@ use super::node_box::{self, Light};
 use super::node_state::Face;
 use super::scene::Scene;
 use super::theme::Paint;
-use super::width::{clip, columns};
+use super::width::{clip, columns, short_name};
 
 /// Draws the box of a node, or its label if the node is down.
 pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, face: &Face) {
@@ -48,8 +48,9 @@ pub fn draw(canvas: &mut Canvas<'_>, scene: &Scene<'_>, name: &str, area: Rect, 
     let strong =
         if lit { bold } else { ratatui::style::Style { fg: scene.of(Paint::Bright).fg, ..bold } };
     let style = if lit { bold } else { first };
-    let end = canvas.put(x, area.y, name, strong) + 1;
     let of = scene.texts.with("plate-term", &[("term", term.into())]);
+    let free = usize::from(space).saturating_sub(columns(&face.role) + columns(&of) + 2);
+    let end = canvas.put(x, area.y, &short_name(name, free), strong) + 1;
     let right = (x + space).saturating_sub(u16::try_from(columns(&of)).unwrap_or(0));
     canvas.put(end, area.y, &clip(&face.role, usize::from(right.saturating_sub(end + 1))), style);
     canvas.put(right, area.y, &of, style);

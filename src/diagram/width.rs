@@ -45,6 +45,16 @@ pub fn clip(text: &str, width: usize) -> String {
     if width == 0 { String::new() } else { format!("{}~", head(text, width - 1)) }
 }
 
+/// Fits a node's name into `width` columns. A name that is too long keeps its first letter and its
+/// number (`server2` becomes `s2`), so that the nodes can still be distinguished.
+pub(super) fn short_name(name: &str, width: usize) -> String {
+    let word = name.trim_end_matches(|c: char| c.is_ascii_digit());
+    if columns(name) <= width {
+        return name.into();
+    }
+    word.chars().take(1).chain(name[word.len()..].chars()).collect()
+}
+
 /// Shortens a path to `width` columns, keeping its end, which is the more informative part.
 pub fn tail(path: &str, width: usize) -> String {
     let cut =

@@ -182,7 +182,10 @@ mod tests {
         };
         update(Role::Leader, 2, 1, &[entry(2)]);
         assert_eq!(update(Role::Leader, 2, 1, &[]), []);
-        assert_eq!(update(Role::Follower, 2, 0, &[]), [What::Raft(follower(2, None, "lost_quorum"))]);
+        assert_eq!(
+            update(Role::Follower, 2, 0, &[]),
+            [What::Raft(follower(2, None, "lost_quorum"))]
+        );
         let repaired = [
             follower(3, Some("server2"), "found_leader"),
             RaftEvent::Truncated { from: 1 },

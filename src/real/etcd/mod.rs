@@ -64,7 +64,8 @@ impl Adapter for Etcd {
 
         let mut observed = self.observed.lock();
         let Observed { members, names } = &mut *observed;
-        let positions = MEMBERS.map(|name| (name, members.entry(name).or_default().position.clone()));
+        let positions =
+            MEMBERS.map(|name| (name, members.entry(name).or_default().position.clone()));
         let results = in_parallel(&positions, |(name, position)| {
             let output = machines.run(name, &survey::script(position), SURVEY_LIMIT)?;
             Ok::<_, RunError>(survey::parse(&output.stdout, position))
@@ -185,7 +186,12 @@ impl Etcd {
     }
 
     /// Sends one of the requests that Terrarium's own Raft nodes also understand.
-    fn request(&self, machines: &Machines, name: &Name, words: &[String]) -> Result<Value, Message> {
+    fn request(
+        &self,
+        machines: &Machines,
+        name: &Name,
+        words: &[String],
+    ) -> Result<Value, Message> {
         self.check_running(std::slice::from_ref(name))?;
         let verb = words.first().map(|verb| verb.to_uppercase()).unwrap_or_default();
         let request = match (&*verb, words.len()) {

@@ -119,7 +119,17 @@ pub(super) struct Scratch(PathBuf);
 impl Scratch {
     /// Creates the directory in `/tmp`, because the path of a socket in it must be short.
     pub fn new() -> io::Result<Self> {
-        let path = PathBuf::from(format!("/tmp/terrarium-hosts-{}", random_name()));
+        const PREFIX: &str = "terrarium-hosts-";
+        // A process that was killed leaves an empty directory once its connections have ended.
+        for entry in fs::read_dir("/tmp")?.flatten() {
+            let name = entry.file_name();
+            let rest = name.to_str().and_then(|name| name.strip_prefix(PREFIX)?.split_once('-'));
+            if rest.is_some_and(|(pid, _)| !Path::new("/proc").join(pid).exists()) {
+                let _ = fs::remove_dir(entry.path());
+            }
+        }
+        let name = format!("{PREFIX}{}-{}", std::process::id(), random_name());
+        let path = Path::new("/tmp").join(name);
         DirBuilder::new().mode(0o700).create(&path)?;
         Ok(Self(path))
     }
