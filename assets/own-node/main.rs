@@ -1,8 +1,20 @@
 //! A starter for a Raft node. Test it with: cargo build && terrarium raft test -- target/debug/node
 //!
-//! Write Raft in `impl Raft`. The messages are described in docs/own-node.md. To keep runs
-//! repeatable, use `node.now` and `node.random`, and `BTreeMap` instead of `HashMap`. Print
-//! debugging output with `eprintln!`.
+//! Write Raft in `impl Raft`. These are the messages and their fields:
+//!
+//!   request_vote        term, candidate_id, last_log_index, last_log_term
+//!   request_vote_res    term, vote_granted
+//!   append_entries      term, leader_id, prev_log_index, prev_log_term, entries, leader_commit
+//!   append_entries_res  term, success, match_index (prev_log_index plus the number of entries)
+//!   write               key, value     -> write_ok
+//!   read                key            -> read_ok with value, or error 20 (no such key)
+//!   cas                 key, from, to  -> cas_ok, error 20, or error 22 (the value is not `from`)
+//!
+//! An entry is {"term": 1, "op": the client's request with "client" added}. The first entry has
+//! index 1. A node that is not the leader answers clients with error 11. See docs/own-node.md.
+//!
+//! To keep runs repeatable, use `node.now` and `node.random`, and `BTreeMap` instead of `HashMap`.
+//! Print debugging output with `eprintln!`.
 #![allow(dead_code, unused_variables)]
 
 use std::sync::mpsc::{channel, RecvTimeoutError};

@@ -1,5 +1,6 @@
 //! `terrarium raft`: starts and tests a student's own Raft node.
 
+pub(super) mod lab;
 mod results;
 
 use std::ffi::OsString;
@@ -46,6 +47,12 @@ enum Action {
     Test(TestArgs),
     /// Run three copies of a node on the screen, where you can inject faults.
     Watch(NodeArgs),
+    /// Run Terrarium's own Raft as a node, to see a passing test or a working cluster.
+    Example {
+        /// Identifies the run to the lab that demonstrates it.
+        #[arg(hide = true, default_value = "")]
+        label: String,
+    },
     /// Runs the stages inside a world and prints each result as a line of JSON.
     #[command(hide = true)]
     Stages {
@@ -99,6 +106,10 @@ pub(super) fn main(args: &[OsString]) -> ExitCode {
             Ok(()) => ExitCode::SUCCESS,
             Err(error) => fail("raft new", &error, 1),
         },
+        Action::Example { label } => match crate::own_node::example::run(&label) {
+            Ok(()) => ExitCode::SUCCESS,
+            Err(error) => fail("raft example", &error, 1),
+        },
         Action::Stages { dir, options, command } => run_stages(&dir, &options, &command),
         Action::Watch(node) => watch(&node).unwrap_or_else(|code| code),
         Action::Test(args) => loop {
@@ -143,6 +154,7 @@ fn test(args: &TestArgs) -> Result<ExitCode, ExitCode> {
     let seed = args.seed.unwrap_or_else(|| rand::random::<u16>().into());
     let TestArgs { stage, runs, wall_clock, .. } = *args;
     let mut results = Results::new(seed, args.json);
+    lab::forget(stage);
     let options = Options { mapping: Mapping::new(), stage, seed, runs, wall_clock };
     stages(&args.node, options, |stage| results.add(stage))?;
     Ok(results.finish())

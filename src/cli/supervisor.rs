@@ -81,6 +81,7 @@ struct Supervisor {
 struct OpenWorld {
     opened: launch::Opened,
     _lock: Flock<File>,
+    _folder: Option<crate::sandbox::working_folder::WorkingFolder>,
     entrance: Entrance,
 }
 
@@ -179,10 +180,13 @@ impl Supervisor {
             .iter()
             .map(|folder| crate::sandbox::allowed_folders::to_read(folder))
             .collect::<Result<_>>()?;
-        let spec = launch::Spec { place, seed: rand::random(), work: None, see };
-        let (opened, entrance) = self.open_world(lab, &spec)?;
-        self.worlds
-            .insert(lab.into(), OpenWorld { opened, _lock: lock, entrance: entrance.clone() });
+        let ((opened, entrance), _folder) = super::raft::lab::with_code_folder(lab, |work| {
+            self.open_world(lab, &launch::Spec { place, seed: rand::random(), work, see })
+        })?;
+        self.worlds.insert(
+            lab.into(),
+            OpenWorld { opened, _lock: lock, _folder, entrance: entrance.clone() },
+        );
         Ok(entrance)
     }
 
@@ -195,8 +199,9 @@ impl Supervisor {
         let exe = own_exe()?.into_os_string();
         let refused = match opened {
             Ok(opened) => {
-                let words = ["enter", "--world", &spec.place.name, "--dir", "/root", "--"]
-                    .map(OsString::from);
+                let dir = spec.work.as_deref().unwrap_or(Path::new("/root"));
+                let words = ["enter", "--world", &spec.place.name, "--dir"].map(OsString::from);
+                let words = words.into_iter().chain([dir.into(), "--".into()]);
                 let inside: Vec<OsString> = std::iter::once(exe).chain(words).collect();
                 return Ok((opened, Entrance { socket, lines: inside.clone(), inside }));
             }

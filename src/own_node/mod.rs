@@ -13,10 +13,12 @@
 //! * [`suite`] runs the stages, whose results are [`finding`]s.
 //! * [`observe`] turns messages into the events that the screen draws. [`adapter`] and its
 //!   [`sockets`] run the node live in a world.
+//! * [`example`] is a correct node, built on Terrarium's own Raft core.
 
 pub(crate) mod adapter;
 mod cluster;
 mod dialect;
+pub(crate) mod example;
 mod faults;
 pub(crate) mod fields;
 pub(crate) mod finding;

@@ -51,6 +51,8 @@ pub(crate) struct StageResult {
     pub steps: u64,
     /// The node's dialect as JSON, in the result of the start-up stage.
     pub dialect: serde_json::Value,
+    /// The label of the built-in example node, if that node was tested.
+    pub example: Option<String>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -91,6 +93,7 @@ pub(crate) fn run(command: &[OsString], options: &Options, mut report: impl FnMu
         failure: None,
         steps: 0,
         dialect: serde_json::Value::Null,
+        example: None,
     };
     let mut suite = Suite {
         options,
@@ -115,6 +118,7 @@ pub(crate) fn run(command: &[OsString], options: &Options, mut report: impl FnMu
             stage,
             failure,
             dialect,
+            example: suite.cluster.greeting["example"].as_str().map(Into::into),
             steps: suite.cluster.steps - steps,
             ..result
         });

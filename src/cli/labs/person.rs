@@ -152,7 +152,9 @@ impl Person {
             // Enter is repeated because the previous world may still be closing.
             let key =
                 |rows: isize| ["k", "\r", "j"][usize::try_from(rows.signum() + 1).unwrap_or(1)];
-            person.glass.types(person.glass.below(&title).filter(|_| list).map_or("", key));
+            // The list scrolls on a small terminal, so the lab may be further down.
+            let key = person.glass.below(&title).map_or("j", key);
+            person.glass.types(if list { key } else { "" });
             was_there |= list;
             was_there && !list && !opening
         })
@@ -380,9 +382,12 @@ impl Person {
     /// Types the commands that a student would have to work out.
     fn write(&mut self, at: usize, step: &Step) -> Result<(), String> {
         let kept = self.kept(at);
+        let names = kept.record.steps.get(&step.id).cloned().unwrap_or_default().names;
+        let value = |name: &str| kept.vars.get(name).or(names.get(name)).cloned();
         for to_type in step.lines.iter().filter(|line| line.exercise) {
-            self.glass
-                .types(&(text::fill(&to_type.line, &|name| kept.vars.get(name).cloned()) + "\r"));
+            self.enters(&text::fill(&to_type.line, &value), |person| {
+                person.glass.grey().is_some()
+            })?;
         }
         // A wrong prediction has to be corrected before the check is offered.
         self.wait(|person| {

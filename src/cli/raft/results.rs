@@ -23,7 +23,7 @@ pub(super) struct Results {
 }
 
 /// Returns the name that an enum has in JSON and in message ids.
-fn name(value: impl serde::Serialize) -> String {
+pub(super) fn name(value: impl serde::Serialize) -> String {
     json!(value).as_str().unwrap_or_default().into()
 }
 
@@ -47,6 +47,15 @@ impl Results {
             (None, true) => "passed",
             (None, false) => "skipped",
         };
+        let recorded = match (&result.failure, &result.example) {
+            (Some(failure), _) => format!("failed: {}", failure.finding.rule),
+            (None, Some(label)) => format!("example {label}"),
+            (None, None) if result.notes.iter().any(|note| note.rule == "no-disk") => {
+                "no disk".into()
+            }
+            (None, None) => status.into(),
+        };
+        super::lab::record(&name(result.stage), &recorded);
         self.has_failed |= result.failure.is_some();
         self.has_gaps |= result.notes.iter().any(|note| note.severity == Severity::NotTested);
         let moment = result.failure.as_ref().and_then(save_moment);

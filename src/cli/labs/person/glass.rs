@@ -42,6 +42,7 @@ impl Glass {
         let locale = if lang == Lang::ZhCn { "LC_ALL=zh_CN.UTF-8" } else { "LC_ALL=C.UTF-8" };
         let exe = std::env::current_exe().map_err(|e| e.to_string())?;
         let mut argv = vec!["env".into(), set("XDG_STATE_HOME", state), locale.into()];
+        argv.push(set(crate::cli::raft::lab::FOLDER, &state.join("raft-node")));
         argv.extend(labs.map(|folder| set("TERRARIUM_LABS", folder)));
         argv.push(exe.into());
         let (say, out) = channel();
