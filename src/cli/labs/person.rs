@@ -88,6 +88,7 @@ impl Person {
     pub fn run(&mut self, last: Option<&str>, said: &mut dyn FnMut(Proof)) -> bool {
         let (lab, mut good) = (self.lab.clone(), true);
         for (at, step) in lab.steps.iter().enumerate() {
+            let step = step.for_student(&vars::pick(&lab.vars, &lab.id, self.seed));
             let started = Instant::now();
             let failed =
                 self.step(at, step).err().map(|why| format!("{why}\n{}", self.glass.contents()));
