@@ -12,6 +12,7 @@ fn workspace() -> Home {
     let home = Home::of(Who::User);
     assert!(home.terrarium(["raft", "new", "python", "."]).output().unwrap().status.success());
     fs::write(home.work().join("raft.py"), include_str!("own_node/raft.py")).unwrap();
+    fs::write(home.work().join("dialects.py"), include_str!("own_node/dialects.py")).unwrap();
     fs::write(home.work().join("raft.js"), include_str!("own_node/raft.js")).unwrap();
     home
 }
@@ -94,6 +95,35 @@ fn a_foreign_dialect_is_learned() {
     assert_eq!(failure(&test(&home, &[], &["node", "raft.js", "truncate"]))["rule"], "late-append");
     let result = test(&home, &["--wall-clock", "--stage", "following"], &["node", "raft.js"]);
     assert_eq!(result["passed"], true, "{result:#}");
+}
+
+/// Each style imitates a way in which public Maelstrom nodes differ from the documented format.
+#[test]
+fn wire_formats_are_understood_and_only_mistakes_are_reported() {
+    if !has_tools(&["python3"]) {
+        return;
+    }
+    let home = workspace();
+    let run = |stage, mistake, style| {
+        test(&home, &["--stage", stage], &["python3", "dialects.py", mistake, style])
+    };
+    for style in ["tagged", "sparse", "full", "terse", "typed", "beats", "sticky"] {
+        // The planted mistake comes late, so the node must first pass the earlier checks.
+        let result = test(&home, &[], &["python3", "dialects.py", "stale-ack", style]);
+        assert_eq!(failure(&result)["rule"], "stale-ack", "{style}: {result:#}");
+        let result = run("following", "late-append", style);
+        assert_eq!(failure(&result)["rule"], "late-append", "{style}: {result:#}");
+    }
+    let result = run("following", "none", "implicit");
+    assert_eq!((&result["passed"], notes(&result)), (&true.into(), vec!["not-understood"]));
+    let result = run("startup", "none", "strict");
+    assert_eq!((&result["passed"], notes(&result)), (&true.into(), vec![]), "{result:#}");
+}
+
+#[test]
+fn the_built_in_raft_passes_every_stage() {
+    let result = test(&workspace(), &["--runs", "1"], &["terrarium", "raft", "example"]);
+    assert_eq!((&result["passed"], notes(&result)), (&true.into(), vec![]), "{result:#}");
 }
 
 #[test]

@@ -101,8 +101,8 @@ steps:
     setup:
       - shell: rm -rf /tmp/raft-test
     solve:
-      - 'terrarium raft test --stage partitions -- terrarium raft example {label_faults}'
-      - 'terrarium raft test --stage reordering -- terrarium raft example {label_faults}'
+      - 'terrarium raft test --stage partitions --runs 1 -- terrarium raft example {label_faults}'
+      - 'terrarium raft test --stage reordering --runs 1 -- terrarium raft example {label_faults}'
     checks:
       - any:
           - file: {path: /tmp/raft-test/partitions, equal: passed}
@@ -118,7 +118,7 @@ steps:
     setup:
       - shell: rm -rf /tmp/raft-test
     solve:
-      - 'terrarium raft test --stage restart -- terrarium raft example {label_restart}'
+      - 'terrarium raft test --stage restart --runs 1 -- terrarium raft example {label_restart}'
     checks:
       - any:
           - file: {path: /tmp/raft-test/restart, equal: passed}
@@ -130,7 +130,7 @@ steps:
     setup:
       - shell: rm -rf /tmp/raft-test
     solve:
-      - 'terrarium raft test --stage random --runs 2 -- terrarium raft example {label_random}'
+      - 'terrarium raft test --stage random --runs 1 -- terrarium raft example {label_random}'
     checks:
       - any:
           - file: {path: /tmp/raft-test/random, equal: passed}

@@ -82,8 +82,9 @@ pub(crate) fn run(options: Options, setup: Setup) -> Result<(), Box<dyn std::err
         SocketAddr::new(options.bind, options.client_port),
         &inbox,
     ))?;
-    let process =
-        Process::start(&options.name, &setup.command).map_err(|finding| finding.message)?;
+    let dialect: Dialect = serde_json::from_value(setup.dialect)?;
+    let process = Process::start(&options.name, &setup.command, dialect.is_strict)
+        .map_err(|finding| finding.message)?;
     let (routes, route_requests) = mpsc::channel(64);
     let reporter = connect(&options.name, listen, inbox, routes)?;
     let peers = Peers::new(&options.name, &options.peers, &reporter);
@@ -91,7 +92,7 @@ pub(crate) fn run(options: Options, setup: Setup) -> Result<(), Box<dyn std::err
     let mut adapter = Adapter {
         next_client: node_index(&options.name).unwrap_or(0) as u64 * CLIENTS_PER_NODE
             + u64::from(std::process::id() % 1000) * 1000,
-        dialect: serde_json::from_value(setup.dialect)?,
+        dialect,
         options,
         process,
         peers,

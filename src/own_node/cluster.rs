@@ -29,6 +29,8 @@ pub(super) struct Cluster {
     /// The parent of the nodes' `data_dir`s.
     folder: PathBuf,
     offers_determinism: bool,
+    /// Whether new processes get Maelstrom's exact `init` and node names.
+    pub is_strict: bool,
     processes: Vec<Process>,
     /// How many nodes are running, and the cluster size that was announced to them.
     running: usize,
@@ -53,6 +55,7 @@ impl Cluster {
     pub fn new(command: &[OsString], folder: PathBuf, offers_determinism: bool) -> Self {
         Self {
             offers_determinism,
+            is_strict: false,
             command: command.to_vec(),
             folder,
             processes: Vec::new(),
@@ -89,12 +92,16 @@ impl Cluster {
         self.records.clear();
         self.processes.iter_mut().for_each(|process| drop(process.take_stderr()));
         while self.processes.len() < running {
-            self.processes.push(Process::start(&node_name(self.processes.len()), &self.command)?);
+            self.processes.push(self.start(self.processes.len())?);
         }
         (0..running).try_for_each(|node| self.send_init(node))?;
         (0..running).try_for_each(|node| self.await_init(node))?;
         self.started = Instant::now();
         Ok(())
+    }
+
+    fn start(&self, node: usize) -> Checked<Process> {
+        Process::start(&node_name(node), &self.command, self.is_strict)
     }
 
     /// Crashes a node and starts it again with its disk.
@@ -103,7 +110,7 @@ impl Cluster {
         if !self.is_deterministic() {
             // The old process must be gone before the new one opens its files.
             drop(self.processes.remove(node));
-            self.processes.insert(node, Process::start(&node_name(node), &self.command)?);
+            self.processes.insert(node, self.start(node)?);
         }
         self.send_init(node)?;
         self.await_init(node)

@@ -69,9 +69,11 @@ impl Example {
         let file = simulation.is_null().then(|| folder.join(format!("{}.json", init.dest)));
         let stored = file.as_ref().and_then(|file| std::fs::read(file).ok());
         let disk = stored.and_then(|bytes| serde_json::from_slice(&bytes).ok());
-        let (hard_state, entries): (HardState, Vec<Entry>) =
+        let (hard_state, entries): (HardState, Vec<(u64, String)>) =
             serde_json::from_value(disk.unwrap_or_else(|| simulation["disk"].clone()))
                 .unwrap_or_default();
+        let entry = |(index, (term, text))| Entry { index, term, payload: payload(text) };
+        let entries = (1..).zip(entries).map(entry).collect();
         let mut peers: Vec<String> =
             serde_json::from_value(body["node_ids"].clone()).unwrap_or_default();
         peers.retain(|peer| *peer != init.dest);
@@ -111,7 +113,8 @@ impl Example {
             ("read" | "write" | "cas", _) => {
                 let mut operation = body.clone();
                 operation["client"] = packet.src.clone().into();
-                let Ok((_, effects)) = self.node.propose(vec![payload(&operation)]) else {
+                let Ok((_, effects)) = self.node.propose(vec![payload(operation.to_string())])
+                else {
                     let error =
                         json!({ "type": "error", "code": 11, "in_reply_to": body["msg_id"] });
                     self.send(&packet.src, error);
@@ -126,7 +129,8 @@ impl Example {
 
     fn perform(&mut self, effects: Effects) -> std::io::Result<()> {
         if !effects.persist.is_empty() {
-            let data = json!((self.node.hard_state(), Vec::from_iter(self.node.log().iter())));
+            let entries = self.node.log().iter().map(|entry| (entry.term, text(entry)));
+            let data = json!((self.node.hard_state(), Vec::from_iter(entries)));
             match &self.file {
                 Some(file) => crate::files::write_atomically(file, data.to_string().as_bytes())?,
                 None => self.send(HARNESS, json!({ "type": "save", "data": data })),
@@ -166,19 +170,23 @@ impl Example {
 }
 
 /// Stores a client's operation in a log entry. The core does not interpret the entry.
-fn payload(operation: &Value) -> Payload {
-    let command = Write::Set { key: "op".into(), value: operation.to_string().into() };
+fn payload(operation: String) -> Payload {
+    let command = Write::Set { key: "op".into(), value: operation.into() };
     let id = RequestId { client: ClientId(0), serial: 0 };
     Payload::Request(Request { id, settled: 0, command })
 }
 
-fn operation(entry: &Entry) -> Value {
+fn text(entry: &Entry) -> &str {
     match &entry.payload {
         Payload::Request(Request { command: Write::Set { value, .. }, .. }) => {
-            serde_json::from_slice(value).unwrap_or_default()
+            str::from_utf8(value).unwrap_or("null")
         }
-        _ => Value::Null,
+        _ => "null",
     }
+}
+
+fn operation(entry: &Entry) -> Value {
+    serde_json::from_str(text(entry)).unwrap_or_default()
 }
 
 fn encode(name: &str, rpc: Rpc) -> Option<Value> {
@@ -237,7 +245,7 @@ fn decode(packet: &Packet) -> Option<Rpc> {
             let entry = |(index, entry): (u64, &Value)| Entry {
                 index,
                 term: entry["term"].as_u64().unwrap_or(0),
-                payload: payload(&entry["op"]),
+                payload: payload(entry["op"].to_string()),
             };
             Rpc::AppendEntries {
                 term,

@@ -231,14 +231,20 @@ impl<'a> Scheduler<'a> {
             let is_isolated =
                 |name: &str| self.isolated.is_some() && node_index(name) == self.isolated;
             let is_cut = is_isolated(&sent.by) != is_isolated(&sent.packet.dest);
-            let mut happens = |probability| profile.unreliable && self.rng.random_bool(probability);
+            // A node's messages to itself do not cross the network.
+            let is_unreliable = profile.unreliable && sent.by != sent.packet.dest;
+            let mut happens = |probability| is_unreliable && self.rng.random_bool(probability);
             // Without client sessions, a duplicated forwarded request would legitimately apply twice.
             let is_duplicated = self.run.dialect.kind(&sent).is_some() && happens(0.1);
             let (is_lost, is_late) = (happens(0.1), happens(0.2));
             if is_cut || is_lost || self.queue.len() >= MAX_IN_FLIGHT {
                 continue;
             }
-            let due = now + if is_late { self.rng.random_range(0..2 * self.timeout) } else { 0 };
+            // On the wall clock, a little latency keeps a node that answers every reply with a new
+            // request from exceeding the limit on messages.
+            let latency = u64::from(!self.run.cluster.is_deterministic());
+            let due =
+                now + if is_late { self.rng.random_range(0..2 * self.timeout) } else { latency };
             self.queue.push((due, sent.clone(), is_duplicated));
             if is_duplicated {
                 self.queue.push((due + self.rng.random_range(0..2 * self.timeout), sent, false));
@@ -256,7 +262,11 @@ impl<'a> Scheduler<'a> {
         }
         self.next_id += 1;
         let (id, key) = (self.next_id, self.rng.random_range(0..2));
+        // A node that ignores `data_dir` may remember an earlier run, so a key is written before it
+        // is read.
+        let may_remember = !self.run.dialect.is_declared && !self.run.cluster.is_deterministic();
         let operation = match (self.rng.random_range(0..5), self.run.history.last_written(key)) {
+            (_, None) if may_remember => Operation::Write(id),
             (0 | 1, _) => Operation::Read,
             (2, Some(from)) => Operation::Cas { from, to: id },
             _ => Operation::Write(id),

@@ -69,6 +69,13 @@ impl Operation {
     }
 }
 
+/// Undoes the conversions of a node that stores a number as text or as a float.
+pub(super) fn as_written(value: &Value) -> Value {
+    let number = value.as_f64().or_else(|| value.as_str()?.parse().ok());
+    let whole = number.filter(|number| number.fract() == 0.0 && *number >= 0.0);
+    whole.map_or_else(|| value.clone(), |number| (number as u64).into())
+}
+
 impl Call {
     /// Returns the key's value after this call, or `None` if it cannot take effect on `value`.
     fn apply(&self, value: Option<u64>) -> Option<Option<u64>> {
@@ -94,7 +101,7 @@ impl History {
         let code = body["code"].as_u64().filter(|_| body["type"] == "error");
         let outcome = match (call.operation, body["type"].as_str(), code) {
             _ if call.outcome != Outcome::Unknown => return,
-            (Operation::Read, Some("read_ok"), _) => Outcome::Done(body["value"].clone()),
+            (Operation::Read, Some("read_ok"), _) => Outcome::Done(as_written(&body["value"])),
             (Operation::Write(_), Some("write_ok"), _)
             | (Operation::Cas { .. }, Some("cas_ok"), _)
             | (Operation::Read, _, Some(20)) => Outcome::Done(Value::Null),

@@ -6,7 +6,8 @@
 //!
 //! * [`process`] runs one copy of the program, and [`cluster`] runs several, either on the wall
 //!   clock or, if the node opts in, deterministically.
-//! * [`learn`] derives a [`dialect`] from a short run, recognising messages by their [`fields`].
+//! * [`learn`] derives a [`dialect`] from a short run, after [`classify`] has recognised its
+//!   messages by their [`fields`].
 //! * [`scripts`] test one node against the scripted [`peers`].
 //! * [`faults`] runs a cluster under random faults while the [`monitor`] checks Raft's properties
 //!   and [`history`] checks linearizability. [`shrink`] minimises a failing run.
@@ -16,6 +17,7 @@
 //! * [`example`] is a correct node, built on Terrarium's own Raft core.
 
 pub(crate) mod adapter;
+mod classify;
 mod cluster;
 mod dialect;
 pub(crate) mod example;

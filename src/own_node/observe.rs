@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use serde_json::Value;
 
 use super::dialect::{Dialect, Kind, Rpc};
-use super::fields::leaves;
+use super::fields::{Path, leaves};
 use super::packet::{Record, Sent, node_name};
 use crate::raft::{EntryView, RaftEvent, Role};
 use crate::world::event::{Link, Message, Process};
@@ -147,8 +147,7 @@ impl Observer {
         let Rpc::Append(append) = dialect.parse(sent) else { return Vec::new() };
         let mut events = Vec::new();
         let first = unsigned(append.prev_index) + 1;
-        let entries =
-            (first..).zip(append.entries.iter().zip(dialect.entries_of(&sent.packet.body)));
+        let entries = (first..).zip(append.entries.iter().zip(dialect.entries_of(&sent.packet)));
         let entries = entries.map(|(index, (term, entry))| EntryView {
             index,
             term: unsigned(*term),
@@ -201,16 +200,15 @@ fn describe_entry(entry: &Value) -> String {
 pub(super) fn summarise(dialect: &Dialect, sent: &Sent) -> String {
     let entries =
         if let Rpc::Append(append) = dialect.parse(sent) { Some(append.entries) } else { None };
-    let shown = leaves(&sent.packet.body).into_iter().filter(|leaf| {
-        let is_routing =
-            ["type", "msg_id", "in_reply_to"].contains(&leaf.name) || *leaf.value == sent.by;
-        !is_routing && !leaf.value.is_null()
+    let shown = leaves(&sent.packet.body).into_iter().filter(|(path, value)| {
+        let is_routing = ["type", "msg_id", "in_reply_to"].contains(&path.name());
+        !is_routing && **value != sent.by && !value.is_null()
     });
-    let field = |leaf: super::fields::Leaf<'_>| match (&entries, leaf.value) {
+    let field = |(path, value): (Path, &Value)| match (&entries, value) {
         (Some(terms), Value::Array(items)) if !items.is_empty() => {
-            format!("{}=<terms {terms:?}>", leaf.name)
+            format!("{}=<terms {terms:?}>", path.name())
         }
-        _ => format!("{}={}", leaf.name, leaf.value),
+        _ => format!("{}={value}", path.name()),
     };
     shown.map(field).collect::<Vec<_>>().join(" ").chars().take(200).collect()
 }
@@ -230,7 +228,7 @@ fn note(dialect: &Dialect, sent: &Sent) -> String {
         }
         Rpc::Append(append) => {
             let (term, prev) = (append.term, append.prev_index);
-            let entries = match dialect.entries_of(&sent.packet.body) {
+            let entries = match dialect.entries_of(&sent.packet) {
                 [] => "no entries".into(),
                 [entry] => format!("entry {}: {}", prev + 1, describe_entry(entry)),
                 all => format!("entries {}–{}", prev + 1, prev + all.len() as i64),

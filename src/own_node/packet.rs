@@ -54,3 +54,27 @@ pub(super) fn node_name(index: usize) -> String {
 pub(super) fn node_index(name: &str) -> Option<usize> {
     name.strip_prefix('n')?.parse::<usize>().ok()?.checked_sub(1)
 }
+
+impl Packet {
+    /// Adds `by` to the number of every node that the message names. Maelstrom counts nodes from
+    /// n0, and some nodes rely on that.
+    pub fn renumbered(&self, by: i64) -> Self {
+        fn name(text: &str, by: i64) -> String {
+            match text.strip_prefix('n').and_then(|number| number.parse::<u8>().ok()) {
+                Some(number) => format!("n{}", i64::from(number) + by),
+                None => text.into(),
+            }
+        }
+        fn value(old: &Value, by: i64) -> Value {
+            match old {
+                Value::String(text) => name(text, by).into(),
+                Value::Array(items) => items.iter().map(|item| value(item, by)).collect(),
+                Value::Object(fields) => {
+                    fields.iter().map(|(key, item)| (name(key, by), value(item, by))).collect()
+                }
+                _ => old.clone(),
+            }
+        }
+        Self { src: name(&self.src, by), dest: name(&self.dest, by), body: value(&self.body, by) }
+    }
+}

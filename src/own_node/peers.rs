@@ -25,10 +25,16 @@ pub(super) struct Peers<'a> {
     campaign_term: i64,
     /// The highest commit index that n1 has announced.
     pub announced_commit: i64,
-    /// The bodies of n1's replies to the client.
+    /// The highest index that n1 has sent as a leader.
+    pub last_index: i64,
+    /// The term in n1's reply to the last request.
+    reply_term: Option<i64>,
+    /// The bodies of n1's replies to clients.
     replies: Vec<Value>,
     /// Whether the peers grant pre-votes. Until they do, a node with pre-vote keeps its term.
     pub allow_elections: bool,
+    /// Whether the peers other than n2 acknowledge entries too.
+    all_acknowledge: bool,
 }
 
 pub(super) fn inconclusive() -> Finding {
@@ -44,8 +50,11 @@ impl<'a> Peers<'a> {
             next_id: 1000,
             campaign_term: 0,
             announced_commit: 0,
+            last_index: 0,
+            reply_term: None,
             replies,
             allow_elections: false,
+            all_acknowledge: false,
         }
     }
 
@@ -76,10 +85,17 @@ impl<'a> Peers<'a> {
             // Later messages wait for the next round, so that an endless exchange cannot stop time.
             for _ in 0..self.cluster.outbox.len() {
                 let Some(sent) = self.cluster.outbox.pop_front() else { break };
+                if sent.packet.dest == "n1" {
+                    self.cluster.deliver(&sent)?;
+                    continue;
+                }
                 let rpc = self.dialect.parse(&sent);
                 // n2 alone makes a majority with n1, so requests to the other peers are dropped.
                 // Pre-votes are still granted by all, because a cluster of five needs two of them.
                 if rpc.is_request() && rpc != Rpc::PreVote && sent.packet.dest != "n2" {
+                    if self.all_acknowledge && matches!(rpc, Rpc::Append(_)) {
+                        self.accept(&sent)?;
+                    }
                     continue;
                 }
                 match &rpc {
@@ -88,8 +104,10 @@ impl<'a> Peers<'a> {
                     Rpc::Append(append) => {
                         self.announced_commit =
                             self.announced_commit.max(append.commit.unwrap_or(0));
+                        let last = append.prev_index + append.entries.len() as i64;
+                        self.last_index = self.last_index.max(last);
                     }
-                    Rpc::Other if sent.packet.dest == "c2" => {
+                    Rpc::Other if sent.packet.is_for_client() => {
                         self.replies.push(sent.packet.body.clone())
                     }
                     _ => {}
@@ -113,20 +131,34 @@ impl<'a> Peers<'a> {
     fn call(&mut self, request: Option<Packet>, term: i64) -> Checked<Option<bool>> {
         let request = request.ok_or_else(inconclusive)?;
         let (from, id) = (request.src.clone(), request.body["msg_id"].clone());
+        // A leftover reply without `in_reply_to` must not be taken for the answer.
+        self.pause(0)?;
         let is_stale = term < self.campaign_term;
+        self.reply_term = None;
         self.cluster.inject(request)?;
-        let verdict = self.wait(GRACE, |_, sent, rpc| {
+        let verdict = self.wait(GRACE, |peers, sent, rpc| {
             let answered = &sent.packet.body["in_reply_to"];
             let is_ours = sent.packet.dest == from
-                && (*answered == id || answered.as_u64().is_none_or(|id| id == 0));
+                && (*answered == id || id.is_null() || answered.as_u64().is_none_or(|id| id == 0));
             Ok(match rpc {
-                Rpc::VoteReply { granted: verdict, .. }
-                | Rpc::AppendReply { success: verdict, .. } => is_ours.then_some(verdict),
+                Rpc::VoteReply { granted: verdict, term }
+                | Rpc::AppendReply { success: verdict, term }
+                    if is_ours =>
+                {
+                    peers.reply_term = term;
+                    Some(verdict)
+                }
+                Rpc::Other if is_ours && *answered == id && peers.dialect.has_typed_refusals() => {
+                    peers.reply_term = sent.packet.body["term"].as_i64();
+                    // An error may mean that the scripted request was malformed.
+                    (!id.is_null() && sent.packet.kind() != "error").then_some(false)
+                }
                 _ => None,
             })
         })?;
         // If n1's own election timer expired during the script, a refusal proves nothing.
-        let was_overtaken = verdict == Some(false) && (is_stale || self.campaign_term >= term);
+        let is_stale = is_stale || self.campaign_term >= term || self.reply_term > Some(term);
+        let was_overtaken = verdict == Some(false) && is_stale;
         if was_overtaken && term >= 100 { Err(inconclusive()) } else { Ok(verdict) }
     }
 
@@ -141,7 +173,36 @@ impl<'a> Peers<'a> {
         self.call(self.dialect.request_vote(from, id, term, last), term)
     }
 
-    /// Sends entries with the given terms after `prev` (index, term), committing nothing.
+    /// Like [`Self::request_vote`], but allows for a node that ignores candidates for one election
+    /// timeout after it has heard from a leader (section 6). Unless n1 adopted the term, it is
+    /// asked again once its own timer has expired.
+    pub fn request_vote_patiently(
+        &mut self,
+        from: &str,
+        term: i64,
+        last: (i64, i64),
+    ) -> Checked<Option<bool>> {
+        let verdict = self.request_vote(from, term, last)?;
+        let has_considered = verdict == Some(true) || self.reply_term == Some(term);
+        if has_considered || !self.await_timeout(PATIENCE)? {
+            return Ok(verdict);
+        }
+        self.request_vote(from, term, last)
+    }
+
+    /// Returns true if n1's election timer expires within `ms` milliseconds.
+    pub fn await_timeout(&mut self, ms: u64) -> Checked<bool> {
+        let is_campaign = |rpc| matches!(rpc, Rpc::PreVote | Rpc::Vote { .. });
+        Ok(self.wait(ms, |_, _, rpc| Ok(is_campaign(rpc).then_some(())))?.is_some())
+    }
+
+    /// Returns true if the node's heartbeats are AppendEntries that describe the end of its log.
+    pub fn has_heartbeats(&self) -> bool {
+        self.dialect.no_entries.is_some()
+    }
+
+    /// Sends entries with the given terms after `prev` (index, term), committing nothing. A node
+    /// that never sends an empty AppendEntries gets one new entry instead of none.
     pub fn append(
         &mut self,
         from: &str,
@@ -150,6 +211,7 @@ impl<'a> Peers<'a> {
         entries: &[i64],
     ) -> Checked<Option<bool>> {
         let (prev_index, prev_term) = prev;
+        let entries = if entries.is_empty() && !self.has_heartbeats() { &[term] } else { entries };
         self.send_append(
             from,
             &Append { term, prev_index, prev_term, entries: entries.to_vec(), commit: None },
@@ -163,8 +225,19 @@ impl<'a> Peers<'a> {
 
     /// Gives n1 `count` entries of term 100 from the leader n2, and confirms that it has them.
     pub fn fill_log(&mut self, count: usize) -> Checked {
-        let stored = self.append("n2", 100, (0, 0), &vec![100; count])?;
-        self.require(stored == Some(true), "accept-entries")?;
+        if self.dialect.is_declared {
+            let stored = self.append("n2", 100, (0, 0), &vec![100; count])?;
+            self.require(stored == Some(true), "accept-entries")?;
+        } else {
+            // Some nodes send, and therefore expect, only one entry in each message.
+            for index in 0..count as i64 {
+                let stored = self.append("n2", 100, (index, 100), &[100])?;
+                self.require(stored == Some(true), "accept-entries")?;
+            }
+        }
+        if !self.has_heartbeats() {
+            return Ok(());
+        }
         let confirmed = self.append("n2", 100, (count as i64, 100), &[])?;
         self.require(confirmed == Some(true), "accept-heartbeat")
     }
@@ -184,8 +257,12 @@ impl<'a> Peers<'a> {
     /// Waits for n1 to ask n2 for a vote in a term above `above`. Returns the request and its term.
     pub fn next_campaign(&mut self, above: i64) -> Checked<Option<(Sent, i64)>> {
         self.allow_elections = true;
-        self.wait(PATIENCE, |_, sent, rpc| match rpc {
+        self.wait(PATIENCE, |peers, sent, rpc| match rpc {
             Rpc::Vote { term } if term > above => Ok(Some((sent.clone(), term))),
+            // Some clusters agree that their first node leads the first term.
+            Rpc::Append(_) if peers.campaign_term == 0 && !peers.dialect.is_declared => {
+                Err(inconclusive())
+            }
             Rpc::Append(_) => Err(Finding::new(Severity::Safety, "majority-vote")),
             _ => Ok(None),
         })
@@ -198,13 +275,24 @@ impl<'a> Peers<'a> {
         let first = self.wait(PATIENCE, |peers, sent, rpc| match rpc {
             Rpc::Vote { term } => {
                 voted_in = term;
-                peers.accept(sent).map(|()| None)
+                peers.accept(sent)?;
+                peers.provoke_append().map(|()| None)
             }
             Rpc::Append(append) if append.term >= voted_in => Ok(Some(append)),
             _ => Ok(None),
         })?;
         self.require(first.is_some(), "become-leader")?;
         first.ok_or_else(inconclusive)
+    }
+
+    /// Makes a leader without heartbeats send an AppendEntries, by giving it a write.
+    pub fn provoke_append(&mut self) -> Checked {
+        if self.has_heartbeats() {
+            return Ok(());
+        }
+        // Only a node with threads needs time to count the vote. Its messages stay in the outbox.
+        self.cluster.advance(TICK)?;
+        self.request(json!({ "type": "write", "key": 1, "value": 1 })).map(drop)
     }
 
     /// Observes the leader for a few heartbeats, and acknowledges each AppendEntries for which
@@ -222,11 +310,21 @@ impl<'a> Peers<'a> {
         observed.map(drop)
     }
 
-    /// Sends a client request to n1 and returns its `msg_id`.
+    /// Acknowledges everything for a few heartbeats. In Maelstrom's tutorial, a leader sends no
+    /// heartbeats while any follower lacks entries, so for such nodes every peer must catch up.
+    pub fn catch_up(&mut self) -> Checked {
+        self.all_acknowledge = !self.dialect.is_declared;
+        let observed = self.observe(|_| true);
+        self.all_acknowledge = false;
+        observed
+    }
+
+    /// Sends a client request to n1 and returns its `msg_id`. Each request has its own client,
+    /// because a Maelstrom client never has two requests pending.
     pub fn request(&mut self, mut body: Value) -> Checked<u64> {
         let id = self.id();
         body["msg_id"] = id.into();
-        self.cluster.inject(Packet::new("c2", "n1", body)).map(|()| id)
+        self.cluster.inject(Packet::new(&format!("c{id}"), "n1", body)).map(|()| id)
     }
 
     pub fn write(&mut self, value: u64) -> Checked<u64> {

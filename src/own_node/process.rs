@@ -26,6 +26,8 @@ const STDERR_TAIL: usize = 8 << 10;
 
 pub(super) struct Process {
     name: String,
+    /// True if the node gets Maelstrom's exact `init` and node names.
+    is_strict: bool,
     child: Child,
     stdin: ChildStdin,
     stdout: ChildStdout,
@@ -39,7 +41,7 @@ pub(super) struct Process {
 }
 
 impl Process {
-    pub fn start(name: &str, words: &[OsString]) -> Checked<Self> {
+    pub fn start(name: &str, words: &[OsString], is_strict: bool) -> Checked<Self> {
         let mut command = Command::new(&words[0]);
         command.args(&words[1..]).process_group(0).env("PYTHONUNBUFFERED", "1");
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -64,6 +66,7 @@ impl Process {
         }
         Ok(Self {
             name: name.into(),
+            is_strict,
             child,
             stdin,
             stdout,
@@ -88,6 +91,14 @@ impl Process {
             dest: &'a str,
             body: &'a serde_json::Value,
         }
+        let strict = self.is_strict.then(|| {
+            let mut strict = packet.renumbered(-1);
+            if let Some(fields) = strict.body.as_object_mut().filter(|_| packet.kind() == "init") {
+                fields.retain(|name, _| name != "data_dir" && name != "deterministic");
+            }
+            strict
+        });
+        let packet = strict.as_ref().unwrap_or(packet);
         let line = Line { id, src: &packet.src, dest: &packet.dest, body: &packet.body };
         let _ = serde_json::to_writer(&mut self.unwritten, &line);
         self.unwritten.push(b'\n');
@@ -131,7 +142,7 @@ impl Process {
                 let start = String::from_utf8_lossy(&line[..line.len().min(200)]);
                 self.problem("not-a-message").with("line", start)
             })?;
-            self.output.push_back(packet);
+            self.output.push_back(if self.is_strict { packet.renumbered(1) } else { packet });
         }
         if self.partial_line.len() > MAX_LINE { Err(self.problem("long-line")) } else { Ok(()) }
     }

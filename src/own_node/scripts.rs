@@ -9,6 +9,7 @@ use serde_json::json;
 use super::dialect::{Append, Rpc};
 use super::finding::Severity::{Deviation, Liveness, NotTested, Safety};
 use super::finding::{Checked, Finding, report_if};
+use super::history::as_written;
 use super::peers::{GRACE, PATIENCE, Peers, inconclusive};
 use super::stage::Stage;
 
@@ -51,14 +52,27 @@ const YES: Option<bool> = Some(true);
 const NO: Option<bool> = Some(false);
 
 fn first_vote(peers: &mut Peers<'_>) -> Checked {
-    let granted = peers.request_vote("n2", 100, EMPTY)?;
+    let granted = peers.request_vote_patiently("n2", 100, EMPTY)?;
     peers.require(granted == YES, "grant-vote")
+}
+
+/// Confirms that the dialect can distinguish a refusal from an acceptance. This is needed if the
+/// replies have no field that clearly says which they are.
+pub(super) fn confirm_verdicts(peers: &mut Peers<'_>) -> Checked {
+    first_vote(peers)?;
+    let second_vote = peers.request_vote("n3", 100, EMPTY)?;
+    let first_entry = peers.append("n3", 200, EMPTY, &[200])?;
+    let after_gap = peers.append("n3", 200, (6, 200), &[200])?;
+    let from_old_term = peers.append("n2", 50, EMPTY, &[50])?;
+    let is_clear = first_entry == YES && ![second_vote, after_gap, from_old_term].contains(&YES);
+    if is_clear { Ok(()) } else { Err(inconclusive()) }
 }
 
 fn one_vote_per_term(peers: &mut Peers<'_>) -> Checked {
     first_vote(peers)?;
     report_if(peers.request_vote("n3", 100, EMPTY)? == YES, Safety, "one-vote")?;
-    report_if(peers.request_vote("n3", 200, EMPTY)? == NO, Liveness, "higher-term")?;
+    let in_next_term = peers.request_vote_patiently("n3", 200, EMPTY)?;
+    report_if(in_next_term == NO, Liveness, "higher-term")?;
     report_if(peers.request_vote("n3", 50, EMPTY)? == YES, Safety, "stale-candidate")
 }
 
@@ -106,7 +120,8 @@ fn conflict(peers: &mut Peers<'_>) -> Checked {
 
 fn up_to_date(peers: &mut Peers<'_>) -> Checked {
     peers.fill_log(3)?;
-    report_if(peers.request_vote("n3", 200, (6, 50))? == YES, Safety, "up-to-date-term")?;
+    let for_longer_log = peers.request_vote_patiently("n3", 200, (6, 50))?;
+    report_if(for_longer_log == YES, Safety, "up-to-date-term")?;
     report_if(peers.request_vote("n3", 300, (1, 100))? == YES, Safety, "up-to-date-length")?;
     // A node that ignores candidates while it has a leader (section 6) also refuses this candidate.
     report_if(peers.request_vote("n3", 400, (1, 350))? == NO, Deviation, "newer-log-refused")
@@ -116,7 +131,9 @@ fn new_election(peers: &mut Peers<'_>) -> Checked {
     let first = peers.next_campaign(-1)?;
     peers.require(first.is_some(), "start-election")?;
     let (request, term) = first.ok_or_else(inconclusive)?;
-    peers.answer(&request, Some(term))?;
+    if let Some(refusal) = peers.dialect.reply(&request.packet, 5000, Some(term)) {
+        peers.cluster.inject(refusal)?;
+    }
     report_if(peers.next_campaign(term)?.is_none(), Liveness, "new-election")
 }
 
@@ -135,6 +152,9 @@ fn timer_reset(peers: &mut Peers<'_>) -> Checked {
             return Ok(());
         }
     }
+    // The requests are to blame only if the node campaigns once they have stopped.
+    let has_campaigned = peers.await_timeout(PATIENCE)?;
+    peers.require(has_campaigned, "start-election")?;
     report_if(true, Liveness, "timer-reset")
 }
 
@@ -161,13 +181,18 @@ fn duplicate_vote(peers: &mut Peers<'_>) -> Checked {
 
 fn step_down(peers: &mut Peers<'_>) -> Checked {
     let term = peers.elect()?.term;
-    peers.observe(|_| true)?;
+    peers.catch_up()?;
+    peers.provoke_append()?;
     let heartbeat = peers
         .wait(PATIENCE, |_, sent, rpc| Ok(matches!(rpc, Rpc::Append(_)).then(|| sent.clone())))?;
     peers.require(heartbeat.is_some(), "send-heartbeats")?;
     peers.answer(&heartbeat.ok_or_else(inconclusive)?, Some(term + 100))?;
-    // Skip the messages that n1 wrote before it read the reply.
-    peers.pause(500)?;
+    // n1 may have written more messages before it read the reply, and may heed only the reply to
+    // the latest one.
+    peers.wait(500, |peers, sent, rpc| match rpc {
+        Rpc::Append(_) => peers.answer(sent, Some(term + 100)).map(|()| None::<()>),
+        _ => Ok(None),
+    })?;
     let mut stale = 0;
     peers.wait(GRACE, |_, _, rpc| {
         stale += u32::from(matches!(&rpc, Rpc::Append(append) if append.term == term));
@@ -179,14 +204,12 @@ fn step_down(peers: &mut Peers<'_>) -> Checked {
 /// Elects n1 and commits one write. Returns the last index of its log.
 fn lead_and_commit(peers: &mut Peers<'_>) -> Checked<i64> {
     peers.elect()?;
-    peers.observe(|_| true)?;
+    peers.catch_up()?;
     let write = peers.write(1)?;
     peers.complete(write)?;
     peers.require(peers.was_written(write), "commit-write")?;
-    peers.observe(|_| true)?;
-    let (heartbeat, append) = peers.hold_append(1)?;
-    peers.accept(&heartbeat)?;
-    Ok(append.prev_index + append.entries.len() as i64)
+    peers.catch_up()?;
+    Ok(peers.last_index)
 }
 
 fn majority_commit(peers: &mut Peers<'_>) -> Checked {
@@ -220,7 +243,7 @@ fn match_index(peers: &mut Peers<'_>) -> Checked {
 }
 
 fn old_term_commit(peers: &mut Peers<'_>) -> Checked {
-    peers.dialect.commit_origin.ok_or_else(inconclusive)?;
+    peers.dialect.commit_offset.ok_or_else(inconclusive)?;
     peers.fill_log(2)?;
     let term = peers.elect()?.term;
     peers.observe(|append| {
@@ -261,7 +284,7 @@ fn apply_once(peers: &mut Peers<'_>) -> Checked {
     peers.require(is_as_planned, "compare-and-set")?;
     for _ in 0..2 {
         let read = peers.request(json!({ "type": "read", "key": 0 }))?;
-        report_if(peers.complete(read)?["value"] == 3, Safety, "apply-once")?;
+        report_if(as_written(&peers.complete(read)?["value"]) == 3, Safety, "apply-once")?;
         let replies = peers.replies_to(succeeding);
         report_if(replies.iter().any(|reply| reply["code"] == 22), Safety, "apply-once")?;
     }
@@ -270,7 +293,7 @@ fn apply_once(peers: &mut Peers<'_>) -> Checked {
 
 fn persist_vote(peers: &mut Peers<'_>) -> Checked {
     peers.fill_log(3)?;
-    if peers.request_vote("n3", 200, (3, 100))? != YES {
+    if peers.request_vote_patiently("n3", 200, (3, 100))? != YES {
         return Err(inconclusive());
     }
     report_if(!peers.cluster.has_disk(0), NotTested, "no-disk")?;

@@ -5,13 +5,13 @@ use std::ffi::OsString;
 use serde::{Deserialize, Serialize};
 
 use super::cluster::Cluster;
-use super::dialect::Dialect;
+use super::dialect::{Dialect, Kind};
 use super::faults::{NODES, Profile, Run, Scheduler};
-use super::fields::Mapping;
+use super::fields::{Field, Mapping};
 use super::finding::{Checked, Finding, Severity};
-use super::packet::{Record, Sent, node_index, node_name};
+use super::packet::{Packet, Record, Sent, node_index, node_name};
 use super::peers::{INCONCLUSIVE, PATIENCE, Peers};
-use super::scripts::{SCRIPTS, Script};
+use super::scripts::{SCRIPTS, Script, confirm_verdicts};
 use super::shrink::Shrinker;
 use super::stage::Stage;
 use super::{learn, observe};
@@ -110,7 +110,10 @@ pub(crate) fn run(command: &[OsString], options: &Options, mut report: impl FnMu
     };
     for &stage in <Stage as clap::ValueEnum>::value_variants().iter().filter(is_selected) {
         let steps = suite.cluster.steps;
-        let failure = suite.run_stage(stage).err().map(|finding| suite.failure(finding));
+        let mut failure = suite.run_stage(stage).err().map(|finding| suite.failure(finding));
+        if stage == Stage::Startup {
+            failure = failure.filter(|failure| !suite.starts_strictly(failure));
+        }
         let (result, has_failed) =
             (std::mem::replace(&mut suite.result, empty(stage)), failure.is_some());
         let dialect = serde_json::json!((stage == Stage::Startup).then_some(&suite.dialect));
@@ -151,11 +154,31 @@ impl Suite<'_> {
         let runs = match (stage, self.cluster.is_deterministic()) {
             (Stage::Random, true) => self.options.runs.unwrap_or(30),
             (Stage::Random, false) => self.options.runs.unwrap_or(2),
-            (_, true) => 5,
+            (_, true) => self.options.runs.map_or(5, |runs| runs.min(5)),
             (_, false) => 1,
         };
         self.result.was_tested = true;
         (0..runs).try_for_each(|run| self.run_faults(profile, self.options.seed.wrapping_add(run)))
+    }
+
+    /// Repeats a failed start-up exactly as Maelstrom would do it: without extra fields in `init`,
+    /// and with node names that start at n0. Returns true if the node works then.
+    fn starts_strictly(&mut self, failure: &Failure) -> bool {
+        let may_be_strict = match &*failure.finding.rule {
+            "exited" | "no-progress" => true,
+            "no-init" => !failure.stderr.is_empty(),
+            _ => false,
+        };
+        if !may_be_strict || self.cluster.is_deterministic() {
+            return false;
+        }
+        let facts = std::mem::replace(&mut self.result.facts, vec![Message::new("own-strict")]);
+        (self.cluster.is_strict, self.timeout) = (true, None);
+        self.dialect.is_strict = self.start_up().is_ok();
+        if !self.dialect.is_strict {
+            self.result.facts = facts;
+        }
+        self.dialect.is_strict
     }
 
     /// Starts the nodes and, unless they declare the documented format, learns their dialect.
@@ -179,20 +202,53 @@ impl Suite<'_> {
             Record::Output(sent) => Some(sent.clone()),
             _ => None,
         });
-        match learn::learn(&outputs.collect::<Vec<Sent>>(), &self.options.mapping) {
+        let learned = learn::learn(&outputs.collect::<Vec<Sent>>(), &self.options.mapping);
+        let not_understood =
+            |part| Finding::new(Severity::NotTested, "not-understood").with("part", part);
+        match learned.map_err(not_understood).and_then(|dialect| self.confirmed(dialect)) {
             Ok(dialect) => {
-                let kinds = dialect.kinds.iter().map(|(name, kind)| format!("{name} = {kind:?}"));
+                let shapes = dialect.shapes.iter();
+                let kinds = shapes.map(|(name, shape)| format!("{name} = {:?}", shape.kind));
                 let understood = Message::new("own-understood")
                     .with("kinds", kinds.collect::<Vec<_>>().join(", "));
-                self.result.facts.push(understood.with("first", dialect.append_origin.index + 1));
+                self.result.facts.push(understood.with("first", dialect.index_offset + 1));
                 self.dialect = dialect;
             }
-            Err(part) => self
-                .result
-                .notes
-                .push(Finding::new(Severity::NotTested, "not-understood").with("part", part)),
+            Err(note) => self.result.notes.push(note),
         }
         Ok(())
+    }
+
+    /// Tries a learned dialect on a new node. Fails with a note if scripts cannot rely on it.
+    fn confirmed(&mut self, dialect: Dialect) -> Checked<Dialect> {
+        let unclear = Finding::new(Severity::NotTested, "not-understood").with("part", "success");
+        let (cluster, seed) = (&mut self.cluster, self.options.seed);
+        cluster.reset(1, NODES, seed).map_err(|_| unclear.clone())?;
+        // A new node that describes a log, or starts with a late term, has read files of its own.
+        let first = Peers::new(cluster, &dialect).next_campaign(-1).ok().flatten();
+        let position = |packet: &Packet| {
+            let shape = dialect.shape(packet)?;
+            Some([Field::LastLogIndex, Field::LastLogTerm].map(|it| shape.number(&packet.body, it)))
+        };
+        let empty = dialect.vote.as_ref().and_then(|vote| position(&vote.packet));
+        if first.is_some_and(|(request, term)| position(&request.packet) != empty || term >= 50) {
+            return Err(Finding::new(Severity::NotTested, "keeps-state"));
+        }
+        let replies = [Kind::RequestVoteReply, Kind::AppendEntriesReply];
+        let mut replies = dialect.shapes.values().filter(|shape| replies.contains(&shape.kind));
+        let is_named = replies.all(|shape| {
+            let named = [Field::VoteGranted, Field::Success].map(|field| shape.paths.get(&field));
+            shape
+                .verdict
+                .as_ref()
+                .is_some_and(|(path, yes)| *yes == true && named.contains(&Some(path)))
+        });
+        let mut is_confirmed = || {
+            cluster.reset(1, NODES, seed).is_ok()
+                && confirm_verdicts(&mut Peers::new(cluster, &dialect)).is_ok()
+        };
+        // The second attempt allows for a timer that expired at an unlucky moment.
+        if is_named || is_confirmed() || is_confirmed() { Ok(dialect) } else { Err(unclear) }
     }
 
     /// Measures how long a node waits before it first contacts a peer.
@@ -224,14 +280,26 @@ impl Suite<'_> {
     fn play(&mut self, script: &Script) -> Checked {
         (self.size, self.is_scripted) = (script.size, true);
         self.cluster.reset(1, script.size, self.options.seed)?;
-        (script.run)(&mut Peers::new(&mut self.cluster, &self.dialect))
+        let result = (script.run)(&mut Peers::new(&mut self.cluster, &self.dialect));
+        // If the dialect was inferred, the crash may be due to a message that the tester built
+        // wrongly. The cluster stages report the crashes that the node's own messages cause.
+        if result.as_ref().is_err_and(|it| it.rule == "exited") && !self.dialect.is_declared {
+            let stderr = self.cluster.take_stderr().concat();
+            let last: String =
+                stderr.lines().last().unwrap_or_default().chars().take(200).collect();
+            self.cluster.stop();
+            let note = Finding::new(Severity::NotTested, "exited-in-script");
+            return Err(note.with("script", script.name).with("stderr", last));
+        }
+        result
     }
 
     /// Runs a script until it passes or gives the same finding twice. On the wall clock, a single
     /// result can come from a timer that expired at an unlucky moment.
     fn run_script(&mut self, script: &Script) -> Checked {
         let mut earlier: Vec<(Finding, Vec<Record>)> = Vec::new();
-        while earlier.len() < 4 {
+        // An attempt that waited for the full time limit did not fail because of an unlucky timer.
+        while earlier.len() < if self.cluster.now >= PATIENCE { 2 } else { 4 } {
             let Err(finding) = self.play(script) else {
                 self.result.was_tested = true;
                 return Ok(());

@@ -154,4 +154,5 @@ class Raft:
         return {"type": op["type"] + "_ok"}
 
 
-run(Raft)
+if __name__ == "__main__":
+    run(Raft)

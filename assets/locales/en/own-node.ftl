@@ -27,11 +27,14 @@ own-severity-deviation = Harmless deviation:{ " " }
 own-severity-not_tested = Not tested:{ " " }
 own-deterministic = The node runs in deterministic mode.
 own-wall-clock = The node runs on the wall clock, so failures are recorded but may not repeat.
+own-strict = The node started only with Maelstrom's exact `init` message and node names. Its own output calls n1 "n0", n2 "n1", and so on.
 own-understood = Recognised { $kinds }. The first log entry has index { $first }.
 
 # Things that could not be tested
 own-not-understood = the node's messages were not understood (could not identify { $part }), so only the clients' history is judged. Give the names of your message fields with --mapping.
 own-inconclusive = the check "{ $script }" gave no verdict, because the node did not respond to the scripted peers as expected.
+own-keeps-state = a new node remembered an earlier run, so only the clients' history is judged. Store the node's files in the folder `data_dir` that `init` names.
+own-exited-in-script = n1 ended during the check "{ $script }". This may be a bug in the node, or a scripted message may not fit its format. Its last line on standard error was: { $stderr }
 own-no-disk = the node stores nothing on disk, so restarts are not tested.
 own-history-too-large = the clients' history was too large to check for linearizability.
 own-not-deterministic = the failure could not be shrunk, because the same inputs gave different messages. Take time and randomness only from the tester, and reset all state on `init`.

@@ -41,11 +41,14 @@ own-severity-deviation = 无害的偏差：
 own-severity-not_tested = 未测试：
 own-deterministic = 节点以确定性模式运行。
 own-wall-clock = 节点使用真实时钟运行，失败会被记录，但不一定能重现。
+own-strict = 该节点只有在 `init` 消息和节点名与 Maelstrom 完全一致时才能启动。它自己的输出把 n1 称为“n0”，把 n2 称为“n1”，依此类推。
 own-understood = 已识别 { $kinds }。第一条日志的索引是 { $first }。
 
 # Things that could not be tested
 own-not-understood = 无法理解节点的消息（未能识别 { $part }），因此只检查客户端的操作历史。可用 --mapping 指定字段名。
 own-inconclusive = 节点对模拟的对端没有做出预期的响应，检查“{ $script }”未能得出结论。
+own-keeps-state = 新启动的节点保留了上一次运行的状态，因此只检查客户端的操作历史。请把节点的文件保存在 `init` 给出的 `data_dir` 文件夹中。
+own-exited-in-script = n1 在检查“{ $script }”期间退出。这可能是节点的错误，也可能是模拟的消息不符合它的格式。它在标准错误中输出的最后一行是：{ $stderr }
 own-no-disk = 节点没有向磁盘写入任何内容，因此不测试重启。
 own-history-too-large = 客户端的操作历史过大，无法检查线性一致性。
 own-not-deterministic = 相同的输入产生了不同的消息，因此无法精简导致失败的消息序列。请只使用测试程序提供的时间和随机数，并在收到 `init` 时重置全部状态。
