@@ -136,6 +136,7 @@ impl Switch {
             listener: RefCell::default(),
             held: RefCell::default(),
             frozen: Cell::new(false),
+            cluster: RefCell::default(),
             last_admitted: RefCell::default(),
             rng,
         }
