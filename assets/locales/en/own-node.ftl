@@ -26,7 +26,7 @@ own-severity-program = Program error:{ " " }
 own-severity-deviation = Harmless deviation:{ " " }
 own-severity-not_tested = Not tested:{ " " }
 own-deterministic = The node runs in deterministic mode.
-own-wall-clock = The node runs on the wall clock, so failures are recorded but may not repeat.
+own-wall-clock = The node runs on the wall clock, so a failed test is recorded but might not be reproducible.
 own-strict = The node started only with Maelstrom's exact `init` message and node names. Its own output calls n1 "n0", n2 "n1", and so on.
 own-understood = Recognised { $kinds }. The first log entry has index { $first }.
 
