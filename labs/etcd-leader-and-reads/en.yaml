@@ -20,12 +20,12 @@ steps:
       `etcdctl` is etcd's client. Your shell is on server1, so `etcdctl` talks to server1 unless
       you name another member.
     do:
-      - Show each member's id, the id of its leader, and its term.
+      - Show each member's id, the id of its leader, and its address.
       - Write a key.
     hints:
       - The leader is the member whose `MemberID` equals `Leader`.
     debrief: |
-      All members name the same leader and term. Any member accepts a write, because a follower
+      All members name the same leader. Any member accepts a write, because a follower
       forwards the write to the leader.
 
       `lab log server1` shows your write as `SET {key} {old}`. The entries before it record the

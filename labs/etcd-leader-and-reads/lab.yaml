@@ -14,7 +14,7 @@ steps:
     points: 15
     setup: [calm]
     do:
-      - look: etcdctl endpoint status --cluster -w fields | grep -E 'Endpoint|MemberID|"Leader|RaftTerm'
+      - look: etcdctl endpoint status --cluster -w fields | grep -E 'Endp|Member|Leader' | xargs -L3
         done: &asked {seen: [{typed: {line: '*endpoint status*', status: 0}}], as: asked}
       - etcdctl put {key} {old}
     predict:
@@ -111,7 +111,11 @@ steps:
       - &split {wait: {all: [*majority, *stepped-down], within: 60s}}
     do:
       - type: etcdctl put {key} {new}
-        done: &written {client: {node: leader, words: 'GET {key}', is: '{new}'}, as: written}
+        done: &written
+          as: written
+          seen:
+            - {who: $n, raft: {appended: {entries: [{text: 'SET {key} {new}'}]}}}
+            - {who: $n, raft: {committed: {}}}
       - type: etcdctl --endpoints=server3:23790 get {key}
         fails: true
         done: &refused

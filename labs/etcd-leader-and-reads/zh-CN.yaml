@@ -14,12 +14,12 @@ steps:
 
       `etcdctl` 是 etcd 的客户端。你的 shell 位于 server1，因此不指定成员时，`etcdctl` 会连接 server1。
     do:
-      - 显示每个成员的 ID、它所认可的 leader 的 ID，以及它的 term。
+      - 显示每个成员的 ID、它所认可的 leader 的 ID，以及它的地址。
       - 写入一个键。
     hints:
       - '`MemberID` 与 `Leader` 相同的成员就是 leader。'
     debrief: |
-      所有成员报告的 leader 和 term 都相同。任何成员都能接受写请求，因为 follower 会把请求转发给 leader。
+      所有成员报告的 leader 都相同。任何成员都能接受写请求，因为 follower 会把请求转发给 leader。
 
       在 `lab log server1` 的输出中，你的写入显示为 `SET {key} {old}`。它之前的条目记录的是集群配置，以及每个新 leader 都会追加的空条目（no-op）。
     says:

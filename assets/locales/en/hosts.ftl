@@ -2,6 +2,7 @@
 
 ## The hosts file
 
+hosts-no-file = the hosts file { $path } does not exist; create it with one line for each server, such as `server1 = root@lab1.example.org`
 hosts-bad-line = { $path }, line { $line }: { $problem }
 hosts-line-name = `{ $word }` is not a server name; write a line such as `server1 = root@lab1.example.org` (server1 to server9)
 hosts-line-repeated = { $word } is listed twice; remove one of the lines

@@ -2,6 +2,7 @@
 
 ## The hosts file
 
+hosts-no-file = 主机文件 { $path } 不存在；请创建该文件，每台服务器写一行，例如 `server1 = root@lab1.example.org`
 hosts-bad-line = { $path } 第 { $line } 行：{ $problem }
 hosts-line-name = `{ $word }` 不是服务器名；请按 `server1 = root@lab1.example.org` 的格式书写（server1 至 server9）
 hosts-line-repeated = { $word } 出现了两次；请删除其中一行

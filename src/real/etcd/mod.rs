@@ -28,7 +28,8 @@ use crate::world::{Command, Name, What};
 
 /// The members, which have the names of their servers.
 const MEMBERS: [&str; 3] = ["server1", "server2", "server3"];
-const SURVEY_LIMIT: Duration = Duration::from_secs(6);
+/// This limit is generous, so that a busy server is not mistaken for an unreachable one.
+const SURVEY_LIMIT: Duration = Duration::from_secs(20);
 const COMMAND_LIMIT: Duration = Duration::from_secs(30);
 
 const START: &str = "systemctl start etcd";

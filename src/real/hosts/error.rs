@@ -27,6 +27,7 @@ pub(crate) enum RunError {
 #[derive(Debug)]
 pub(crate) enum HostsError {
     File(FileError),
+    NoFile(PathBuf),
     BadLine { path: PathBuf, number: u64, problem: Message },
     NotListed { path: PathBuf, server: String },
     NeedsRoot,
@@ -116,6 +117,7 @@ impl HostsError {
         let about = |id, host| Message::new(id).with("host", host);
         match self {
             Self::File(error) => error.message(),
+            Self::NoFile(path) => Message::new("hosts-no-file").with("path", path.display()),
             Self::BadLine { path, number, problem } => Message::new("hosts-bad-line")
                 .with("path", path.display())
                 .with("line", number)

@@ -41,7 +41,10 @@ impl Host {
 
 impl HostsFile {
     pub fn read(path: &Path) -> Result<Self, HostsError> {
-        let text = files::text::read(path, SIZE_LIMIT).map_err(HostsError::File)?.text;
+        let text = match files::text::read(path, SIZE_LIMIT) {
+            Err(error) if error.is_not_found() => return Err(HostsError::NoFile(path.into())),
+            result => result.map_err(HostsError::File)?.text,
+        };
         let mut file = Self::parse(path, &text)?;
         if let Some(config) = &mut file.ssh_config {
             files::read_limited(config, 1 << 20).map_err(HostsError::File)?;
