@@ -82,11 +82,12 @@ steps:
     hints:
       - n3 stores a new term as soon as it sees one. Only the vote is not stored.
     debrief: |
-      n3 never knowingly voted twice: after the restart, it believed that it had not voted in term
-      1. A promise that a crash can erase is not a promise. That is why Figure 2 of the paper lists
-      `votedFor` as persistent state.
+      n3 never knowingly voted twice: after the restart, it believed that it had not voted in
+      term 1. A crash must not erase a vote, which is why Figure 2 of the paper lists `votedFor` as
+      persistent state.
     says:
       two-leaders: A node votes again after a restart, and two nodes win the same term.
+      rule-was-on: The rule was still on during the election. Switch the rule off first.
       no-restart: The voter still had its vote in memory. Restart it between the two elections.
     predict:
       remembers:
@@ -143,7 +144,7 @@ steps:
       n5 became the leader without a committed entry, which violates **Leader Completeness**. It
       then committed its no-op, the empty entry of a new leader, at the same index. Two nodes have
       now applied different entries at index 2, which violates **State Machine Safety**. The client
-      was told OK, but its write is gone.
+      got OK, but its write is gone.
     says:
       lost: A leader without an acknowledged write commits another entry in its place.
       rule-was-on: The rule was still on, so it prevented the failure. Switch the rule off first.
@@ -191,7 +192,8 @@ steps:
       although they differ before it.
     do:
       - Switch the rule off on all nodes.
-      - n1 copies a write only to n2, and crashes.
+      - n1 copies a write only to n2.
+      - n1 crashes.
       - n5 wins term 3 and commits its no-op at the same index.
       - n3 wins term 4 and sends its entries to n2 and n4.
     hints:
@@ -221,7 +223,8 @@ steps:
       Switch the rule on, and run the same schedule. Watch index 2 in the log of n2.
     do:
       - Switch the rule on again.
-      - n1 copies a write only to n2, and crashes.
+      - n1 copies a write only to n2.
+      - n1 crashes.
       - n5 wins term 3 and commits its no-op at the same index.
       - n3 wins term 4 and sends its entries to n2 and n4.
     hints:
@@ -254,7 +257,8 @@ steps:
       play out parts (a) to (d) of Figure 8 in the Raft paper. Watch index 2.
     do:
       - Switch the rule off on all nodes.
-      - (a) n1 copies a write only to n2, and crashes.
+      - (a) n1 copies a write only to n2.
+      - (b) n1 crashes.
       - (b) n5 wins term 3 with the votes of n3 and n4.
       - (b) n5 accepts another write, and crashes before copying it.
       - (c) n1 restarts and times out twice, which makes it a candidate in term 4.
@@ -274,6 +278,7 @@ steps:
     says:
       overwritten: A later leader commits another entry in place of a committed one.
       only-this-rule: Voters still compare logs.
+      rule-was-on: The rule was still on during the election. Switch the rule off first.
       other-rule: >-
         You also switched off `up-to-date`. Figure 8 happens although every voter compares logs.
     predict:
@@ -293,7 +298,8 @@ steps:
       n1 copies in (c).
     do:
       - Switch the rule on again.
-      - (a) n1 copies a write only to n2, and crashes.
+      - (a) n1 copies a write only to n2.
+      - (b) n1 crashes.
       - (b) n5 wins term 3 with the votes of n3 and n4.
       - (b) n5 accepts another write, and crashes before copying it.
       - (c) n1 restarts and times out twice, which makes it a candidate in term 4.
@@ -336,8 +342,8 @@ steps:
     hints:
       - No message of term 3 has reached n1. What does its own state say?
     debrief: |
-      The logs are fine, and all five properties of Figure 3 hold. But one client was told that
-      {key} is {second}, and a later read returned {first}. This violates **linearizability**: a
+      The logs are fine, and all five properties of Figure 3 hold. But a write set {key} to {second}
+      and was acknowledged, and a later read returned {first}. This violates **linearizability**: a
       read must see every write that was acknowledged before the read began.
     says:
       stale: A read misses a write that was acknowledged before it.

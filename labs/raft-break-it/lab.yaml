@@ -27,7 +27,9 @@ steps:
       - &n1-wins
         type: lab step n1 timer && lab exchange n1 n2,n3
         done: {seen: [&won {raft: {state: {role: leader, why: won}}}]}
-      - &n5-asks lab step n5 timer && lab exchange n5 n3,n4
+      - &n5-asks
+        type: lab step n5 timer && lab exchange n5 n3,n4
+        done: {seen: [{raft: {vote: {candidate: n5}}}]}
     alternatives:
       - - lab rule one-vote off n1
         - lab step n2 timer && lab step n4 timer
@@ -113,6 +115,11 @@ steps:
             also: [*election]
     checks: [*forgot]
     mistakes:
+      - when: {all: [{seen: [*grants]}, {not: {seen: [*save-vote-off, *grants]}}]}
+        say: rule-was-on
+        restart: true
+        at_once: true
+        make: [step n1 timer, 'exchange n1 n2,n3']
       - when: {all: [{seen: [*voted-already]}, {not: {seen: [*grants, *restarts]}}]}
         say: no-restart
         restart: true
@@ -184,9 +191,9 @@ steps:
       - &commit-on-three
         type: lab send n1 SET {key} {first} && lab exchange n1 n2,n3
         done: {seen: [&acknowledged {raft: {answered: {text: OK}}}]}
-      - type: lab step n5 timer && lab exchange n5 n3,n4
-        done: {seen: [{raft: {vote: {}}}]}
-      - lab exchange n5 n3,n4
+      - *n5-asks
+      - type: lab exchange n5 n3,n4
+        done: {seen: [{raft: {truncated: {}}}]}
     alternatives:
       - - lab rule up-to-date off n4,n5
         - lab send n1 SET y 1 && lab exchange n1 n4,n5
@@ -205,7 +212,10 @@ steps:
             also: [*acknowledged]
     checks: [*lost-entry]
     mistakes:
-      - when: {all: [{seen: [&behind {raft: {vote: {why: log_not_up_to_date}}}]}, {not: *violated}]}
+      - when:
+          all:
+            - seen: [&behind {raft: {vote: {why: log_not_up_to_date}}}]
+            - not: *violated
         say: rule-was-on
         restart: true
         at_once: true
@@ -219,7 +229,7 @@ steps:
       - type: lab rule up-to-date on
         done: {seen: [&up-to-date-on {safety: {switched: {rules: [up-to-date], 'on': true}}}]}
       - *commit-on-three
-      - lab step n5 timer && lab exchange n5 n3,n4
+      - *n5-asks
     alternatives:
       - - lab rule all on
         - lab send n1 SET y 1 && lab exchange n1 n4,n5
@@ -247,12 +257,17 @@ steps:
       - type: lab rule consistency off
         done: {seen: [&consistency-off {safety: {switched: {rules: [consistency], 'on': false}}}]}
       - &copy-to-n2
-        type: lab send n1 SET {key} {first} && lab exchange n1 n2 && lab kill n1
+        type: lab send n1 SET {key} {first} && lab exchange n1 n2
+        done: {seen: [{raft: {asked: {}}}, {raft: {appended: {}}}, {raft: {appended: {}}}]}
+      - &n1-crashes
+        type: lab kill n1
         done: {seen: [{process: {ended: {}}}]}
       - &n5-commits
         type: lab step n5 timer && lab exchange n5 n3,n4 2
         done: {seen: [*won, {raft: {committed: {}}}]}
-      - &n3-replicates lab step n3 timer && lab exchange n3 n2,n4 3
+      - &n3-replicates
+        type: lab step n3 timer && lab exchange n3 n2,n4 3
+        done: {seen: [*won, *won]}
     alternatives:
       - - lab rule consistency off n1
         - lab send n1 SET y 1
@@ -287,6 +302,7 @@ steps:
       - type: lab rule consistency on
         done: {seen: [&consistency-on {safety: {switched: {rules: [consistency], 'on': true}}}]}
       - *copy-to-n2
+      - *n1-crashes
       - *n5-commits
       - *n3-replicates
     alternatives:
@@ -319,6 +335,7 @@ steps:
       # (a)
       - *copy-to-n2
       # (b)
+      - *n1-crashes
       - &n5-wins
         type: lab step n5 timer && lab exchange n5 n3,n4
         done: {seen: [*won]}
@@ -336,7 +353,9 @@ steps:
       - &n5-returns
         type: lab start n5 && lab step n5 timer && lab step n5 timer
         done: {seen: [{raft: {state: {role: candidate, term: 5}}}]}
-      - &n5-overwrites lab exchange n5 n2,n3,n4 4
+      - &n5-overwrites
+        type: lab exchange n5 n2,n3,n4 4
+        done: {seen: [{raft: {vote: {term: 5}}}]}
     alternatives:
       # Other nodes play the roles, and a follower of (a) becomes the leader in (c).
       - - lab rule commit-own-term off
@@ -363,6 +382,11 @@ steps:
         restart: true
         at_once: true
         make: [rule all off]
+      - when: {all: [{seen: [*won]}, {not: {seen: [*own-term-off, *won]}}]}
+        say: rule-was-on
+        restart: true
+        at_once: true
+        make: [step n5 timer, 'exchange n5 n3,n4']
 
   - id: figure-8-on
     points: 14
@@ -372,6 +396,7 @@ steps:
       - type: lab rule commit-own-term on
         done: {seen: [&own-term-on {safety: {switched: {rules: [commit-own-term], 'on': true}}}]}
       - *copy-to-n2
+      - *n1-crashes
       - *n5-wins
       - *n5-writes
       - *n1-returns
@@ -437,7 +462,9 @@ steps:
       - &n5-updates
         type: lab send n5 SET {key} {second} && lab exchange n5 n3,n4
         done: {seen: [*won, *acknowledged]}
-      - lab send n1 GET {key}
+      - &n1-reads
+        type: lab send n1 GET {key}
+        done: {seen: [{who: was:leader, raft: {asked: {text: '*GET *'}}}]}
     alternatives:
       # The read goes through a follower of the deposed leader.
       - - lab rule confirm-leader off n1
@@ -463,11 +490,11 @@ steps:
       - *commit-on-all
       - *n5-takes-over
       - *n5-updates
-      - type: lab send n1 GET {key}
-        done: {seen: [{who: was:leader, raft: {asked: {text: '*GET *'}}}]}
+      - *n1-reads
       - type: lab exchange n1 n2,n3
         done: {seen: [&deposed {who: was:leader, raft: {state: {why: higher_term}}}]}
-      - lab step n5 timer && lab exchange n5 n1,n3,n4 4
+      - type: lab step n5 timer && lab exchange n5 n1,n3,n4 4
+        done: {seen: [{raft: {read: {}}}]}
     alternatives:
       # The deposed leader learns of the new term from the new leader.
       - - lab rule all on

@@ -6,12 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
-use super::events::{is_about_storage, is_story, stops};
+use super::events::{is_about_storage, is_story, stops, violation};
 use super::node_state::minority;
 use super::scene::Scene;
 use crate::raft::{RaftEvent, Role};
 use crate::volume::VolumeEvent;
 use crate::world::event::{Link, Message};
+use crate::world::safety::{SafetyEvent, Switch};
 use crate::world::{Event, What};
 
 /// Returns the faults in effect just after `event`, the newest first: dead or paused processes, and
@@ -81,6 +82,7 @@ pub fn chain<'a>(scene: &Scene<'a>, seq: u64) -> Vec<&'a Event> {
         );
         acts.extend(overwritten(scene, event));
         acts.extend(voted(scene, event));
+        acts.extend(made_unsafe(scene, event));
         next = cause.filter(is_here);
     }
     acts.extend(chain.last().into_iter().flat_map(|first| majority(scene, first, seq)));
@@ -128,6 +130,20 @@ fn majority<'a>(scene: &Scene<'a>, first: &'a Event, until: u64) -> Vec<&'a Even
         }
     }
     acts
+}
+
+/// For a violation of a safety property, returns the switches that turned rules off, and the
+/// elections of the terms involved.
+fn made_unsafe<'a>(scene: &Scene<'a>, event: &Event) -> Vec<&'a Event> {
+    let Some(violation) = violation(event) else { return Vec::new() };
+    let matters = |other: &&Event| match &other.what {
+        What::Safety(SafetyEvent::Switched(Switch { on, .. })) => !on,
+        What::Raft(RaftEvent::State { term, why, .. }) => {
+            why == "won" && violation.terms.contains(term)
+        }
+        _ => false,
+    };
+    before(scene, event).filter(matters).collect()
 }
 
 /// For a vote refused as `already_voted`, returns the earlier vote.

@@ -142,7 +142,9 @@ fn why(scene: &Scene<'_>, seq: u64, width: usize) -> Vec<Line<'static>> {
     };
     for (i, event) in chain.iter().enumerate() {
         lines.extend(whole(event));
-        let rule = events::paper(&scene.ui.texts, event);
+        // The paper's rules do not explain a cluster that ignores some of them.
+        let rule =
+            events::paper(&scene.ui.texts, event).filter(|_| !scene.world.safety.was_weakened);
         let again =
             chain.get(i + 1).is_some_and(|next| events::paper(&scene.ui.texts, next) == rule);
         for mut line in rule.filter(|_| !again).into_iter().flat_map(|rule| dim(rule, 13)) {

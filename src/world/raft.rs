@@ -138,7 +138,7 @@ impl Picture {
             self.eras.drain(..surplus);
             // A node can learn of its victory after a later leader has already been elected.
             let place =
-                self.eras.iter().rposition(|era| era.term < term).map_or(0, |last| last + 1);
+                self.eras.iter().rposition(|era| era.term <= term).map_or(0, |last| last + 1);
             self.eras.insert(
                 place,
                 Era { leader: who.into(), term, from: at, until: None, fell: false },
@@ -181,7 +181,11 @@ impl Node {
             RaftEvent::Votes { from } => self.votes.clone_from(from),
             RaftEvent::Timer { timeout_us } => self.timer = Some((at, *timeout_us)),
             RaftEvent::Appended { entries } => self.append(entries),
-            RaftEvent::Truncated { from } => self.log.retain(|e| e.index < *from),
+            RaftEvent::Truncated { from } => {
+                self.log.retain(|e| e.index < *from);
+                // A committed entry can be removed only if a safety rule is off.
+                self.settled = self.settled.min(from.saturating_sub(1));
+            }
             RaftEvent::Committed { index } => {
                 (self.commit, self.settled) = (*index, self.settled.max(*index))
             }
