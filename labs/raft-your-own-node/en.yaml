@@ -15,7 +15,8 @@ steps:
       reads and writes one JSON message per line, and leaves Raft to you.
 
       This shell is in the folder `raft-node` of your home directory. Open the new file there with
-      your own editor; its first comment describes the messages.
+      your own editor; its first comment describes the messages. The diagram stays empty in this lab;
+      press Esc and then `z` to enlarge the shell.
 
       Then run the test (for Go or Rust, name your compiled program after `--`):
 
@@ -32,13 +33,14 @@ steps:
     says:
       startup: The stage `startup` passed in the last test of your node.
       startup-saw: The stage `startup` has not passed since this step began.
-      startup-look: 'the output of `terrarium raft test`'
+      startup-look: '`cat /tmp/raft-test/startup`'
 
   voting:
     title: Grant votes
     goal: |
       Answer `request_vote` with `request_vote_res`. A **term** is a numbered election period. Grant
-      at most one vote in each term, and refuse a request from an older term.
+      at most one vote in each term, and refuse a request from an older term. When a request
+      has a higher term, first adopt that term and forget your vote.
 
       Then run the test (for Go or Rust, name your compiled program after `--`):
 
@@ -54,7 +56,7 @@ steps:
     says:
       voting: The stage `voting` passed in the last test of your node.
       voting-saw: The stage `voting` has not passed since this step began.
-      voting-look: 'the output of `terrarium raft test`'
+      voting-look: '`cat /tmp/raft-test/voting`'
       example: You tested the built-in example node. This step needs a test of your own node.
 
   following:
@@ -80,7 +82,7 @@ steps:
     says:
       following: The stage `following` passed in the last test of your node.
       following-saw: The stage `following` has not passed since this step began.
-      following-look: 'the output of `terrarium raft test`'
+      following-look: '`cat /tmp/raft-test/following`'
 
   campaigning:
     title: Start elections
@@ -104,7 +106,7 @@ steps:
     says:
       campaigning: The stage `campaigning` passed in the last test of your node.
       campaigning-saw: The stage `campaigning` has not passed since this step began.
-      campaigning-look: 'the output of `terrarium raft test`'
+      campaigning-look: '`cat /tmp/raft-test/campaigning`'
 
   leading:
     title: Lead
@@ -125,7 +127,7 @@ steps:
     says:
       leading: The stage `leading` passed in the last test of your node.
       leading-saw: The stage `leading` has not passed since this step began.
-      leading-look: 'the output of `terrarium raft test`'
+      leading-look: '`cat /tmp/raft-test/leading`'
 
   committing:
     title: Commit entries
@@ -151,7 +153,7 @@ steps:
     says:
       committing: The stage `committing` passed in the last test of your node.
       committing-saw: The stage `committing` has not passed since this step began.
-      committing-look: 'the output of `terrarium raft test`'
+      committing-look: '`cat /tmp/raft-test/committing`'
 
   faults:
     title: Survive a bad network
@@ -177,10 +179,10 @@ steps:
     says:
       partitions: The stage `partitions` passed in the last test of your node.
       partitions-saw: The stage `partitions` has not passed since this step began.
-      partitions-look: 'the output of `terrarium raft test`'
+      partitions-look: '`cat /tmp/raft-test/partitions`'
       reordering: The stage `reordering` passed in the last test of your node.
       reordering-saw: The stage `reordering` has not passed since this step began.
-      reordering-look: 'the output of `terrarium raft test`'
+      reordering-look: '`cat /tmp/raft-test/reordering`'
 
   restart:
     title: Survive a crash
@@ -202,7 +204,7 @@ steps:
     says:
       restart: The stage `restart` passed in the last test of your node.
       restart-saw: The stage `restart` has not passed since this step began.
-      restart-look: 'the output of `terrarium raft test`'
+      restart-look: '`cat /tmp/raft-test/restart`'
 
   random:
     title: Survive everything
@@ -224,4 +226,4 @@ steps:
     says:
       random: The stage `random` passed in the last test of your node.
       random-saw: The stage `random` has not passed since this step began.
-      random-look: 'the output of `terrarium raft test`'
+      random-look: '`cat /tmp/raft-test/random`'

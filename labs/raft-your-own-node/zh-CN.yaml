@@ -10,7 +10,7 @@ steps:
     goal: |
       用 `terrarium raft new python .`（也可以选 `go` 或 `rust`）生成初始代码。初始代码负责逐行收发 JSON 消息，Raft 部分由你实现。
 
-      当前 shell 位于主目录下的 `raft-node` 文件夹。请用自己的编辑器打开其中的新文件，文件开头的注释说明了消息格式。
+      当前 shell 位于主目录下的 `raft-node` 文件夹。请用自己的编辑器打开其中的新文件，文件开头的注释说明了消息格式。本实验不使用示意图，按 Esc 再按 `z` 可以放大 shell。
 
       然后运行测试（使用 Go 或 Rust 时，在 `--` 之后写编译好的程序）：
 
@@ -25,12 +25,12 @@ steps:
     says:
       startup: 在对你的节点的最近一次测试中，`startup` 阶段已通过。
       startup-saw: 本步骤开始以来，`startup` 阶段尚未通过。
-      startup-look: '`terrarium raft test` 的输出'
+      startup-look: '`cat /tmp/raft-test/startup`'
 
   voting:
     title: 投票
     goal: |
-      用 `request_vote_res` 回复 `request_vote`。**任期**（term）是带编号的选举周期。每个任期最多投一票，并拒绝来自旧任期的请求。
+      用 `request_vote_res` 回复 `request_vote`。**任期**（term）是带编号的选举周期。每个任期最多投一票，并拒绝来自旧任期的请求。请求的任期更高时，先更新自己的任期并清除投票记录。
 
       然后运行测试（使用 Go 或 Rust 时，在 `--` 之后写编译好的程序）：
 
@@ -45,7 +45,7 @@ steps:
     says:
       voting: 在对你的节点的最近一次测试中，`voting` 阶段已通过。
       voting-saw: 本步骤开始以来，`voting` 阶段尚未通过。
-      voting-look: '`terrarium raft test` 的输出'
+      voting-look: '`cat /tmp/raft-test/voting`'
       example: 你测试的是内置的示例节点。本步骤需要测试你自己的节点。
 
   following:
@@ -66,7 +66,7 @@ steps:
     says:
       following: 在对你的节点的最近一次测试中，`following` 阶段已通过。
       following-saw: 本步骤开始以来，`following` 阶段尚未通过。
-      following-look: '`terrarium raft test` 的输出'
+      following-look: '`cat /tmp/raft-test/following`'
 
   campaigning:
     title: 发起选举
@@ -88,7 +88,7 @@ steps:
     says:
       campaigning: 在对你的节点的最近一次测试中，`campaigning` 阶段已通过。
       campaigning-saw: 本步骤开始以来，`campaigning` 阶段尚未通过。
-      campaigning-look: '`terrarium raft test` 的输出'
+      campaigning-look: '`cat /tmp/raft-test/campaigning`'
 
   leading:
     title: 担任 leader
@@ -106,7 +106,7 @@ steps:
     says:
       leading: 在对你的节点的最近一次测试中，`leading` 阶段已通过。
       leading-saw: 本步骤开始以来，`leading` 阶段尚未通过。
-      leading-look: '`terrarium raft test` 的输出'
+      leading-look: '`cat /tmp/raft-test/leading`'
 
   committing:
     title: 提交条目
@@ -128,7 +128,7 @@ steps:
     says:
       committing: 在对你的节点的最近一次测试中，`committing` 阶段已通过。
       committing-saw: 本步骤开始以来，`committing` 阶段尚未通过。
-      committing-look: '`terrarium raft test` 的输出'
+      committing-look: '`cat /tmp/raft-test/committing`'
 
   faults:
     title: 应对网络故障
@@ -150,10 +150,10 @@ steps:
     says:
       partitions: 在对你的节点的最近一次测试中，`partitions` 阶段已通过。
       partitions-saw: 本步骤开始以来，`partitions` 阶段尚未通过。
-      partitions-look: '`terrarium raft test` 的输出'
+      partitions-look: '`cat /tmp/raft-test/partitions`'
       reordering: 在对你的节点的最近一次测试中，`reordering` 阶段已通过。
       reordering-saw: 本步骤开始以来，`reordering` 阶段尚未通过。
-      reordering-look: '`terrarium raft test` 的输出'
+      reordering-look: '`cat /tmp/raft-test/reordering`'
 
   restart:
     title: 应对崩溃
@@ -173,7 +173,7 @@ steps:
     says:
       restart: 在对你的节点的最近一次测试中，`restart` 阶段已通过。
       restart-saw: 本步骤开始以来，`restart` 阶段尚未通过。
-      restart-look: '`terrarium raft test` 的输出'
+      restart-look: '`cat /tmp/raft-test/restart`'
 
   random:
     title: 应对所有故障
@@ -193,4 +193,4 @@ steps:
     says:
       random: 在对你的节点的最近一次测试中，`random` 阶段已通过。
       random-saw: 本步骤开始以来，`random` 阶段尚未通过。
-      random-look: '`terrarium raft test` 的输出'
+      random-look: '`cat /tmp/raft-test/random`'

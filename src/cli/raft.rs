@@ -137,8 +137,9 @@ fn write_starter(language: Language, dir: &Path) -> Result<(), Message> {
         let written = created.and_then(|()| std::fs::write(path, text));
         written.map_err(|error| FileError::new(path, Problem::Io(error)).message())?;
     }
-    let done =
-        Message::new("own-starter").with("file", files[0].0.display()).with("dir", dir.display());
+    let done = Message::new(if dir == Path::new(".") { "own-starter-here" } else { "own-starter" })
+        .with("file", files[0].0.display())
+        .with("dir", dir.display());
     say(&format!("{}\n", done.with("command", language.test_command())));
     Ok(())
 }

@@ -128,13 +128,16 @@ impl Process {
 
     fn read_stdout(&mut self) -> Checked {
         let mut buffer = [0; 1 << 14];
-        match self.stdout.read(&mut buffer) {
+        let length = match self.stdout.read(&mut buffer) {
             Ok(0) => return Err(self.exited()),
-            Ok(length) => self.partial_line.extend(&buffer[..length]),
+            Ok(length) => length,
             Err(_) => return Ok(()),
-        }
-        let complete = self.partial_line.iter().rposition(|byte| *byte == b'\n');
-        let lines: Vec<u8> = self.partial_line.drain(..complete.map_or(0, |at| at + 1)).collect();
+        };
+        // Only the new bytes can contain a newline, so a long line is not searched again.
+        let newline = buffer[..length].iter().rposition(|byte| *byte == b'\n');
+        let complete = newline.map_or(0, |at| self.partial_line.len() + at + 1);
+        self.partial_line.extend(&buffer[..length]);
+        let lines: Vec<u8> = self.partial_line.drain(..complete).collect();
         for line in lines.split(|byte| *byte == b'\n').filter(|line| !line.trim_ascii().is_empty())
         {
             let packet = serde_json::from_slice::<Packet>(line).ok();

@@ -41,7 +41,7 @@ own-not-deterministic = the failure could not be shrunk, because the same inputs
 
 # Broken programs
 own-cannot-start = cannot run { $program } ({ $why }). Install it or correct the command. If the program is outside /usr and the current folder, add --see DIR.
-own-exited = { $node } ended ({ $status }). A node must keep running until its input is closed. It may use up to 2 GiB of memory.
+own-exited = { $node } ended ({ $status }) before its input was closed. Its standard error, if any, is shown below.
 own-closed-output = { $node } closed its standard output. Keep it open for messages.
 own-no-init = { $node } did not answer `init` with `init_ok` within 10 s. Check that it flushes standard output after each message.
 own-no-done = { $node } did not finish a step within 10 s. In deterministic mode, it must send `done` after each input. Look for an endless loop.
@@ -112,3 +112,7 @@ own-guide =
     `lab start n1`
     `lab cut n1 n2,n3`
     `lab heal`
+
+own-starter-here = Write your node in { $file }. To test it, run: { $command }
+own-stage-passed = The selected stage passed (seed { $seed }). Omit --stage to run all stages.
+own-moment-inside = To replay the failure, open another terminal in this folder and run: terrarium demo --from { $file }

@@ -55,7 +55,7 @@ own-not-deterministic = 相同的输入产生了不同的消息，因此无法�
 
 # Broken programs
 own-cannot-start = 无法运行 { $program }（{ $why }）。请安装该程序或修正命令；如果它不在 /usr 或当前目录中，请加上 --see DIR。
-own-exited = { $node } 已退出（{ $status }）。节点应持续运行，直到输入被关闭；内存上限为 2 GiB。
+own-exited = { $node } 在输入关闭之前就退出了（{ $status }）。如果它向标准错误输出了内容，会显示在下方。
 own-closed-output = { $node } 关闭了标准输出。请保持打开，用于发送消息。
 own-no-init = { $node } 在 10 秒内没有用 `init_ok` 回复 `init`。请确认每条消息之后都刷新了标准输出。
 own-no-done = { $node } 在 10 秒内没有完成一步。确定性模式下，每处理一条输入都必须发送 `done`。请检查是否有死循环。
@@ -131,3 +131,7 @@ own-guide =
     `lab start n1`
     `lab cut n1 n2,n3`
     `lab heal`
+
+own-starter-here = 请在 { $file } 中编写节点，然后运行以下命令进行测试：{ $command }
+own-stage-passed = 所选阶段已通过（种子 { $seed }）。去掉 --stage 可运行所有阶段。
+own-moment-inside = 如需回放失败过程，请在此文件夹中另开一个终端并运行：terrarium demo --from { $file }

@@ -133,7 +133,8 @@ impl Person {
         let message = self.texts.get(id);
         shown.is_some_and(|shown| match shown.split_once('⋅') {
             Some((start, _)) => !start.is_empty() && message.starts_with(start.trim_end()),
-            None => shown == message,
+            // A wide character that does not fit leaves no room for the mark.
+            None => shown == message || (shown.len() >= 20 && message.starts_with(&shown)),
         })
     }
 
@@ -238,7 +239,7 @@ impl Person {
             // A frame may be half drawn, so act only on a state that is seen twice.
             let sees = self.sees(at);
             // The missing result may still arrive by itself.
-            let may_come = sees == Sees::Stuck && since.elapsed() < PATIENCE / 2;
+            let may_come = sees == Sees::Stuck && written && since.elapsed() < PATIENCE / 2;
             if sees == Sees::Nothing || sees != last || may_come {
                 last = sees;
                 if since.elapsed() > PATIENCE {

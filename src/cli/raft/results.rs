@@ -8,6 +8,7 @@ use crate::diagram::width::plain;
 use crate::i18n::Message;
 use crate::own_node::finding::{Finding, Severity};
 use crate::own_node::suite::{Failure, StageResult};
+use crate::tools::lab::is_inside;
 use crate::tools::output::say;
 use crate::world::moment;
 
@@ -108,7 +109,12 @@ impl Results {
                 .repeats
                 .then(|| Message::new("own-repeats").with("seed", self.seed).to_string()),
         );
-        lines.extend(moment.map(|file| Message::new("own-moment").with("file", file).to_string()));
+        let advice = if is_inside() { "own-moment-inside" } else { "own-moment" };
+        lines.extend(moment.map(|file| Message::new(advice).with("file", file).to_string()));
+        // A lab's shell is so small that the messages push the diagnosis off the screen.
+        if is_inside() && !failure.messages.is_empty() {
+            lines.extend([String::new(), finding_text(&failure.finding)]);
+        }
         lines
     }
 
@@ -117,7 +123,11 @@ impl Results {
             let result = json!({ "schema": 1, "passed": !self.has_failed, "seed": self.seed, "stages": self.stages });
             say(&format!("{result:#}\n"));
         } else if !self.has_failed {
-            let id = if self.has_gaps { "own-no-violation" } else { "own-all-passed" };
+            let id = match (self.has_gaps, self.stages.len() <= 2) {
+                (true, _) => "own-no-violation",
+                (false, true) => "own-stage-passed",
+                (false, false) => "own-all-passed",
+            };
             say(&format!("\n{}\n", Message::new(id).with("seed", self.seed)));
         }
         ExitCode::from(u8::from(self.has_failed))
