@@ -40,11 +40,11 @@ own-history-too-large = the clients' history was too large to check for lineariz
 own-not-deterministic = the failure could not be shrunk to a smaller test case, because the node sent different messages for the same inputs. Use only the time and random values that the tester provides, and reset all state on `init`.
 
 # Broken programs
-own-cannot-start = cannot run { $program } ({ $why }). Install the program or correct the command. If the program is neither in /usr nor in the current folder, add --see DIR.
-own-exited = { $node } ended ({ $status }). A node must keep running until its input is closed. Each node is limited to 2 GiB of memory.
-own-closed-output = { $node } closed its standard output. Keep standard output open, because messages are sent through it.
-own-no-init = { $node } did not answer `init` with `init_ok` within 10 s. Check that the node flushes standard output after each message.
-own-no-done = { $node } did not finish a step within 10 s. In deterministic mode, the node must send `done` after each input. Look for an endless loop.
+own-cannot-start = cannot run { $program } ({ $why }). Install it or correct the command. If the program is outside /usr and the current folder, add --see DIR.
+own-exited = { $node } ended ({ $status }) before its input was closed. Its standard error, if any, is shown below.
+own-closed-output = { $node } closed its standard output. Keep it open for messages.
+own-no-init = { $node } did not answer `init` with `init_ok` within 10 s. Check that it flushes standard output after each message.
+own-no-done = { $node } did not finish a step within 10 s. In deterministic mode, it must send `done` after each input. Look for an endless loop.
 own-not-a-message = { $node } wrote a line that is not a JSON object with src, dest and body. Print debugging output to standard error. The line was: { $line }
 own-long-line = { $node } wrote a line longer than 1 MiB. End each message with a newline.
 own-flood = { $node } sent too many messages (the limits are 10,000 in one step, and 500,000 or 128 MiB in one run). Look for a loop that sends without waiting.
@@ -112,3 +112,7 @@ own-guide =
     `lab start n1`
     `lab cut n1 n2,n3`
     `lab heal`
+
+own-starter-here = Write your node in { $file }. To test it, run: { $command }
+own-stage-passed = The selected stage passed (seed { $seed }). Omit --stage to run all stages.
+own-moment-inside = To replay the failure, open another terminal in this folder and run: terrarium demo --from { $file }
