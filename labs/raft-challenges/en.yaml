@@ -26,6 +26,7 @@ steps:
       date, and then tells the successor to start an election at once.
     says:
       leads: '{b} is the only leader, and a majority follows it.'
+      leads-saw: '{b} is not the leader, or the other nodes do not follow it yet.'
       none-killed: No node was killed.
       none-killed-saw: A node was killed.
       killed: You killed a node, which this challenge does not allow.
@@ -72,7 +73,7 @@ steps:
       Get the entry `SET {key} {new}` **committed without sending the write again**.
 
       The leader {a} received the write and crashed before the entry was committed. The client has
-      gone. Time is frozen, so find out first what would happen if you let it run.
+      gone. Time is frozen, so plan your moves before you let it run.
     hints:
       - >-
         `lab log NODE` shows a log even if the node is down. A new leader never takes entries from
@@ -88,7 +89,9 @@ steps:
       not-resent: No client sent the write again.
       not-resent-saw: A client sent the write again.
       resent: You sent the write again. The challenge is to save the original entry.
-      overwritten: A leader that did not have the entry has overwritten its last copy.
+      overwritten: >-
+        A node without the entry has won the election and committed another entry in its place, so
+        the write can no longer be saved.
     variants:
       only-the-leader:
         hints:

@@ -2,7 +2,7 @@
 schema: 1
 order: 82
 picture: cluster
-world: {nodes: 5, speed: 0.05, test_speed: 0.3}
+world: {nodes: 5, speed: 0.08, test_speed: 0.08}
 vars:
   key: [north, river, cedar, amber, stone, cloud, ember, harbor, meadow, frost]
   old: {from: 100, to: 499}
@@ -23,8 +23,11 @@ steps:
     setup:
       - &cluster
         repeat:
-          - calm
-          - still
+          # At this speed, no election timer expires before the freeze.
+          - speed 0.001
+          - renew
+          - freeze
+          - speed 0.08
           - step {a} timer
           - &to-all exchange {a} {b},{c},{d},{e} 4
           - send {a} SET {key} {old}
@@ -116,19 +119,23 @@ steps:
         restart: true
         at_once: true
         make: ['send {c} SET {key} {new}']
+      # A new leader has committed another entry at the same index.
       - when:
           all:
-            - seen: [{raft: {truncated: {}}}]
-            - not: {any: [*written, {not_committed: {entry: 'SET {key} {new}'}}]}
+            - seen: [{who: $l, raft: {state: {role: leader}}}, {who: $l, raft: {committed: {}}}]
+            - not:
+                any:
+                  - committed: {entry: 'SET {key} {new}', on: ['{a}']}
+                  - committed: {entry: 'SET {key} {new}', on: ['{b}']}
+                  - committed: {entry: 'SET {key} {new}', on: ['{c}']}
+                  - committed: {entry: 'SET {key} {new}', on: ['{d}']}
+                  - committed: {entry: 'SET {key} {new}', on: ['{e}']}
         say: overwritten
         restart: true
         at_once: true
         make:
           - step {c} timer
           - exchange {c} {d},{e} 4
-          - heal
-          - start {a}
-          - thaw
     variants:
       - id: only-the-leader
         setup:

@@ -64,11 +64,10 @@ steps:
   old-version:
     title: The update that did not arrive
     goal: |
-      Make the union serve **/mnt/app/program** from /srv/app/update.
+      Make the union serve **/mnt/app/program** from /srv/app/update, without copying it.
 
       Version {new} was installed in that directory, but the union still shows version {old}.
 
-      - The union must serve the installed file itself, not a copy.
       - Do not change the branch /srv/app/base.
       - The union must still contain library and {file}, and /srv/app/changes must stay writable.
     hints:
@@ -79,7 +78,6 @@ steps:
       file you see.
     says:
       updated: /mnt/app/program is version {new}, and comes from /srv/app/update.
-      updated-saw: The union does not serve version {new} from /srv/app/update.
       updated-look: ''
       others: The union still has its other files and its writable branch.
       others-saw: >-

@@ -45,11 +45,10 @@ steps:
   old-version:
     title: 没有生效的更新
     goal: |
-      让联合挂载中的 **/mnt/app/program** 来自 /srv/app/update。
+      让联合挂载中的 **/mnt/app/program** 直接来自 /srv/app/update，不能使用副本。
 
       程序的 {new} 版已经安装到这个目录，但联合挂载中仍然是 {old} 版。
 
-      - 联合挂载必须直接提供安装好的文件，而不是它的副本。
       - 不能修改分支 /srv/app/base。
       - 联合挂载中必须仍有 library 和 {file}，/srv/app/changes 必须仍然可写。
     hints:
@@ -58,7 +57,6 @@ steps:
     debrief: 联合挂载既不比较日期，也不比较内容。你看到哪个文件，只取决于分支的顺序。
     says:
       updated: /mnt/app/program 是 {new} 版，并且来自 /srv/app/update。
-      updated-saw: 联合挂载提供的不是 /srv/app/update 中的 {new} 版。
       updated-look: ''
       others: 联合挂载的其他文件和可写分支都还在。
       others-saw: library 应当来自 /srv/app/base，{file} 应当来自可写分支 /srv/app/changes。
