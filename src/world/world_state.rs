@@ -72,6 +72,8 @@ pub struct World {
     /// The history of the storage timeline, oldest first.
     pub storage: Vec<StorageEra>,
     pub safety: Safety,
+    /// The real machines on which the world runs. `None` if it runs Terrarium's own engines.
+    pub real: Option<event::RealMachines>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -243,6 +245,11 @@ impl World {
         self.processes.get(process).is_some_and(|process| process.state == State::Running)
     }
 
+    /// Returns the real servers that do not answer.
+    pub(crate) fn unreachable(&self) -> &[Name] {
+        self.real.as_ref().map_or(&[], |machines| &machines.unreachable)
+    }
+
     /// Returns true if both states would be drawn the same, apart from messages in flight.
     pub fn looks_like(&self, other: &Self) -> bool {
         (&self.union, &self.volume, &self.container)
@@ -281,6 +288,7 @@ impl World {
             what if what.renews() => (self.raft.eras, self.safety) = Default::default(),
             What::Safety(happening) => self.safety.apply(happening),
             What::Command { .. } => {}
+            What::Real(machines) => self.real = Some(machines.clone()),
             What::Typed { folder, .. } if folder.starts_with('/') => self.folder.clone_from(folder),
             What::Typed { .. } => {}
             What::Clock { speed, frozen } => (self.speed, self.frozen) = (*speed, *frozen),
