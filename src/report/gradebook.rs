@@ -21,7 +21,6 @@ pub(crate) struct Export<'a> {
     /// The submissions that are not in the file.
     pub left_out: Vec<&'a Grade>,
     /// A notice for each student whose number has other leading zeros on the roster.
-    #[allow(dead_code)]
     pub notices: Vec<Message>,
 }
 

@@ -132,6 +132,7 @@ help-lab-test-step = 只测试这一步（编号或标题）；与 --as-person �
 help-lab-test-as_person = 模拟学生操作真实界面，并犯一些常见错误
 help-lab-test-size = --as-person 使用的终端大小
 help-lab-test-lang = --as-person 使用的语言
+help-lab-test-one-variant = 每个步骤只测试种子选中的变体（使用 --times 时自动启用）
 help-lab-test-times = 重复测试的次数，种子依次递增
 help-lab-test-seed = 学生的种子
 help-lab-test-watch = 每次保存实验文件后重新测试
