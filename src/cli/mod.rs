@@ -95,6 +95,7 @@ pub fn main() -> ExitCode {
     if let Some(run) = tools::find(&own_name()) {
         return run(&args[1..]);
     }
+    move_language_first(&mut args);
     if args.get(1).is_some_and(|word| word == "--lang") {
         let words: Vec<_> = args.drain(1..args.len().min(3)).collect();
         Settings::load().speak(parse::<GlobalOptions>("terrarium", &words).lang);
@@ -129,10 +130,27 @@ pub fn main() -> ExitCode {
 /// The commands that read the progress of the labs, and can therefore follow `--real`.
 const USE_PROGRESS: [&str; 3] = ["report", "explain", "submit"];
 
+/// Moves `--lang LANGUAGE` in front of `--real`, `--hosts FILE` and `--yes`.
+fn move_language_first(args: &mut [OsString]) {
+    let mut at = 1;
+    while let Some(word) = args.get(at).and_then(|word| word.to_str()) {
+        match word {
+            "--hosts" => at += 2,
+            "--real" | "--yes" => at += 1,
+            _ if word.starts_with("--hosts=") => at += 1,
+            "--lang" if at + 1 < args.len() => return args[1..at + 2].rotate_right(2),
+            _ => return,
+        }
+    }
+}
+
 /// Handles `--real` and `--hosts` in front of a command. On their own, they open the screen.
 fn expand_real_options(args: &mut Vec<OsString>) {
     let word = |index: usize| args.get(index).and_then(|word| word.to_str()).unwrap_or_default();
-    if word(1) == "--real" && USE_PROGRESS.contains(&word(2)) {
+    let uses_progress = USE_PROGRESS.contains(&word(2)) || (word(2), word(3)) == ("lab", "list");
+    if (word(1), word(2), word(3)) == ("--real", "lab", "test") {
+        args[1..4].rotate_left(1);
+    } else if word(1) == "--real" && uses_progress {
         real::select();
         args.remove(1);
     } else if ["--real", "--hosts", "--yes"].contains(&word(1).split('=').next().unwrap_or("")) {

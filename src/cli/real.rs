@@ -168,6 +168,9 @@ fn enter_lab(
     id: String,
     current: &mut Option<String>,
 ) -> Result<Entrance, Message> {
+    if id == crate::tui::playground::ID {
+        return Err(Message::new("real-no-playground"));
+    }
     let lab = course.lab(&id).ok_or_else(|| unsupported(&id))?;
     let mut open = OPEN.lock();
     let world = match open.take().filter(|_| current.as_ref() == Some(&id)) {
@@ -206,6 +209,12 @@ pub(super) fn with_stage(
     let passed = stage.map(|stage| test(&(Arc::new(stage) as Arc<dyn Stage>)));
     let is_closed = close();
     Ok(passed.map_err(|why| Message::new("lab-cannot-connect").with("why", why))? && is_closed)
+}
+
+/// Blocks while a signal handler is removing the machines. A test calls this before it prints a
+/// result, because every case fails once the machines are gone.
+pub(super) fn wait_if_interrupted() {
+    drop(OPEN.lock());
 }
 
 /// Removes the machines of the open world. Prints any errors, and returns false if there were some.

@@ -17,3 +17,4 @@ real-cannot-open = cannot create the lab's journal in Terrarium's state folder: 
 real-lab-unsupported = { $lab } cannot run on real machines; start Terrarium without --real and --hosts to use it
 real-only = { $lab } runs only on real machines; start Terrarium with --real (as root) or with --hosts FILE
 real-not-agreed = the hosts could not run this lab when Terrarium started; restart Terrarium to review the changes that the lab makes
+real-no-playground = the playground uses Terrarium's own engines; start Terrarium without --real and --hosts to use it

@@ -26,3 +26,4 @@ help-screen-yes = 与 --hosts 同用时，更改主机之前不再询问
 help-lab-test-real = 在本机的命名空间中使用真实的 GlusterFS、LXC 和 etcd（需要 root）
 help-lab-test-hosts = 通过 SSH 使用此文件所列主机上真实的 GlusterFS、LXC 和 etcd
 help-lab-test-yes = 与 --hosts 同用时，更改主机之前不再询问
+real-no-playground = 自由实验使用 Terrarium 自带的引擎；请去掉 --real 和 --hosts 后再启动 Terrarium

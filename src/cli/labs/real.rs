@@ -24,7 +24,10 @@ pub(super) fn test(labs: &[Arc<Lab>], how: &Test, step: Option<&str>) -> ExitCod
             for lab in &supported {
                 list_skipped(lab, step, how.json);
                 let lab = Arc::new(real_machines::without_model_steps(lab));
-                let mut print = |proof| say(&format_proof(&lab, &proof, how.json));
+                let mut print = |proof| {
+                    real::wait_if_interrupted();
+                    say(&format_proof(&lab, &proof, how.json));
+                };
                 let test = |stage: &_| prove(&lab, stage, seed, step, &mut print);
                 passed &= real::with_stage(&site, &lab, seed, test)?;
             }

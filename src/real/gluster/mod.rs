@@ -26,7 +26,7 @@ use crate::keeper::Events;
 use crate::world::{Command, Name};
 
 /// The time limit of one survey.
-const SURVEY_LIMIT: Duration = Duration::from_secs(20);
+const SURVEY_LIMIT: Duration = Duration::from_secs(45);
 /// How often glusterd is queried even though nothing suggests a change.
 const REQUERY: Duration = Duration::from_secs(15);
 
