@@ -41,18 +41,21 @@ own-severity-deviation = 无害的偏差：
 own-severity-not_tested = 未测试：
 own-deterministic = 节点以确定性模式运行。
 own-wall-clock = 节点使用真实时钟运行，失败会被记录，但不一定能重现。
+own-strict = 该节点只有在 `init` 消息和节点名与 Maelstrom 完全一致时才能启动。它自己的输出把 n1 称为“n0”，把 n2 称为“n1”，依此类推。
 own-understood = 已识别 { $kinds }。第一条日志的索引是 { $first }。
 
 # Things that could not be tested
 own-not-understood = 无法理解节点的消息（未能识别 { $part }），因此只检查客户端的操作历史。可用 --mapping 指定字段名。
 own-inconclusive = 节点对模拟的对端没有做出预期的响应，检查“{ $script }”未能得出结论。
+own-keeps-state = 新启动的节点保留了上一次运行的状态，因此只检查客户端的操作历史。请把节点的文件保存在 `init` 给出的 `data_dir` 文件夹中。
+own-exited-in-script = n1 在检查“{ $script }”期间退出。这可能是节点的错误，也可能是模拟的消息不符合它的格式。它在标准错误中输出的最后一行是：{ $stderr }
 own-no-disk = 节点没有向磁盘写入任何内容，因此不测试重启。
 own-history-too-large = 客户端的操作历史过大，无法检查线性一致性。
 own-not-deterministic = 相同的输入产生了不同的消息，因此无法精简导致失败的消息序列。请只使用测试程序提供的时间和随机数，并在收到 `init` 时重置全部状态。
 
 # Broken programs
 own-cannot-start = 无法运行 { $program }（{ $why }）。请安装该程序或修正命令；如果它不在 /usr 或当前目录中，请加上 --see DIR。
-own-exited = { $node } 已退出（{ $status }）。节点应持续运行，直到输入被关闭；内存上限为 2 GiB。
+own-exited = { $node } 在输入关闭之前就退出了（{ $status }）。如果它向标准错误输出了内容，会显示在下方。
 own-closed-output = { $node } 关闭了标准输出。请保持打开，用于发送消息。
 own-no-init = { $node } 在 10 秒内没有用 `init_ok` 回复 `init`。请确认每条消息之后都刷新了标准输出。
 own-no-done = { $node } 在 10 秒内没有完成一步。确定性模式下，每处理一条输入都必须发送 `done`。请检查是否有死循环。
@@ -128,3 +131,7 @@ own-guide =
     `lab start n1`
     `lab cut n1 n2,n3`
     `lab heal`
+
+own-starter-here = 请在 { $file } 中编写节点，然后运行以下命令进行测试：{ $command }
+own-stage-passed = 所选阶段已通过（种子 { $seed }）。去掉 --stage 可运行所有阶段。
+own-moment-inside = 如需回放失败过程，请在此文件夹中另开一个终端并运行：terrarium demo --from { $file }

@@ -88,6 +88,7 @@ impl Person {
     pub fn run(&mut self, last: Option<&str>, said: &mut dyn FnMut(Proof)) -> bool {
         let (lab, mut good) = (self.lab.clone(), true);
         for (at, step) in lab.steps.iter().enumerate() {
+            let step = step.for_student(&vars::pick(&lab.vars, &lab.id, self.seed));
             let started = Instant::now();
             let failed =
                 self.step(at, step).err().map(|why| format!("{why}\n{}", self.glass.contents()));
@@ -132,7 +133,8 @@ impl Person {
         let message = self.texts.get(id);
         shown.is_some_and(|shown| match shown.split_once('⋅') {
             Some((start, _)) => !start.is_empty() && message.starts_with(start.trim_end()),
-            None => shown == message,
+            // A wide character that does not fit leaves no room for the mark.
+            None => shown == message || (shown.len() >= 20 && message.starts_with(&shown)),
         })
     }
 
@@ -152,7 +154,9 @@ impl Person {
             // Enter is repeated because the previous world may still be closing.
             let key =
                 |rows: isize| ["k", "\r", "j"][usize::try_from(rows.signum() + 1).unwrap_or(1)];
-            person.glass.types(person.glass.below(&title).filter(|_| list).map_or("", key));
+            // The list scrolls on a small terminal, so the lab may be further down.
+            let key = person.glass.below(&title).map_or("j", key);
+            person.glass.types(if list { key } else { "" });
             was_there |= list;
             was_there && !list && !opening
         })
@@ -235,7 +239,7 @@ impl Person {
             // A frame may be half drawn, so act only on a state that is seen twice.
             let sees = self.sees(at);
             // The missing result may still arrive by itself.
-            let may_come = sees == Sees::Stuck && since.elapsed() < PATIENCE / 2;
+            let may_come = sees == Sees::Stuck && written && since.elapsed() < PATIENCE / 2;
             if sees == Sees::Nothing || sees != last || may_come {
                 last = sees;
                 if since.elapsed() > PATIENCE {
@@ -380,9 +384,12 @@ impl Person {
     /// Types the commands that a student would have to work out.
     fn write(&mut self, at: usize, step: &Step) -> Result<(), String> {
         let kept = self.kept(at);
+        let names = kept.record.steps.get(&step.id).cloned().unwrap_or_default().names;
+        let value = |name: &str| kept.vars.get(name).or(names.get(name)).cloned();
         for to_type in step.lines.iter().filter(|line| line.exercise) {
-            self.glass
-                .types(&(text::fill(&to_type.line, &|name| kept.vars.get(name).cloned()) + "\r"));
+            self.enters(&text::fill(&to_type.line, &value), |person| {
+                person.glass.grey().is_some()
+            })?;
         }
         // A wrong prediction has to be corrected before the check is offered.
         self.wait(|person| {
