@@ -140,7 +140,7 @@ fn an_error_in_a_lab_is_located() {
         (
             "one_leader: {}\n",
             "seen: [{raft: {aksed: {}}}]\n",
-            "no event has `aksed` here, expected one of",
+            "no event has `aksed` at this position, expected one of",
         ),
         (
             "nodes, is: leader, answer: {node: leader}",

@@ -132,8 +132,7 @@ fn list_and_lint_print_json() {
     let json = |args: &[&str]| -> Value {
         serde_json::from_slice(&lab_command(args, parent.path()).stdout).unwrap()
     };
-    let listed =
-        serde_json::json!({"id": "mine", "title": "实验", "steps": 1, "done": 0, "points": 100});
+    let listed = serde_json::json!({"id": "mine", "title": "实验", "steps": 1, "done": 0, "points": 100, "optional": false});
     assert_eq!(json(&["list", "--json", "--labs", "."])["labs"][0], listed);
     let linted = json(&["--json", "lint", "mine"]);
     assert_eq!((&linted["schema"], &linted["labs"][0]["points"]), (&1.into(), &100.into()));

@@ -1,5 +1,4 @@
 title: 'etcd: the leader and two kinds of read'
-asks: Observe the Raft protocol in a production system
 explain: >-
   Describe your own run. What did the isolated member answer to each kind of read, and why? Name
   one use for which an outdated answer is acceptable, and one for which it is not.
@@ -70,7 +69,7 @@ steps:
       The lab has made server3 the leader. Cut it off from the other two members, and watch both
       sides for a few seconds.
 
-      `lab cut` adds real firewall rules that drop the traffic between members. Clients can still
+      `lab cut …` adds real firewall rules that drop the traffic between members. Clients can still
       reach every member. The rules expire after 10 minutes.
     do:
       - Drop all traffic between server3 and the other members.

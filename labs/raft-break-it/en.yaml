@@ -132,7 +132,7 @@ steps:
       A node refuses to vote for a candidate whose log is behind its own. Switch that rule off and
       **lose a committed write**.
 
-      n1 is the leader. `lab send` gives a request to a node without waiting for the reply.
+      n1 is the leader. `lab send …` gives a request to a node without waiting for the reply.
     do:
       - Switch the rule off on all nodes.
       - Commit a write on n1, n2 and n3. The client gets OK.

@@ -23,6 +23,7 @@ use serde::{Deserialize, Deserializer, de};
 use super::check::{Check, CheckVisitor, Context, Needs, PATIENCE};
 pub use super::reset::Reset;
 use super::selector::Scene;
+use super::stage::REAL_LIMIT;
 use super::text::tr;
 use crate::world::command::{Links, Which};
 use crate::world::raft::Node;
@@ -82,9 +83,6 @@ impl<'de> Deserialize<'de> for Line {
 
 /// The default time limit of `wait` and `repeat`.
 const WITHIN: Duration = Duration::from_secs(30);
-
-/// The time limit of an action on real machines, where a single `gluster` command can take seconds.
-pub(super) const REAL_LIMIT: Duration = Duration::from_secs(120);
 
 /// Returns the time limit of a command or a shell line.
 fn limit(context: &Context) -> Duration {

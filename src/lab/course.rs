@@ -12,7 +12,6 @@ use super::check::Check;
 use super::check::question::Question;
 use super::text::{Lang, Message, Text};
 use super::typing::ToType;
-use super::variant::Variant;
 use super::vars::Choice;
 
 /// The built-in labs that answer the homework. They are graded if there is no course file.
@@ -80,6 +79,14 @@ pub struct Edition {
     pub(super) digest: String,
     pub(super) text: String,
     pub(super) parsed: OnceLock<Option<Arc<Lab>>>,
+}
+
+/// One version of a step.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Variant {
+    pub id: String,
+    /// The step, with the variant's setup, checks, commands and texts added.
+    pub step: Step,
 }
 
 /// The diagram that the screen shows for a lab.

@@ -17,7 +17,7 @@ use super::action::Action;
 use super::check::question::{Predicted, Question};
 use super::check::{Check, Kind};
 use super::course::{
-    Course, Edition, HOMEWORK, Lab, Mistake, ModelOnly, Picture, StageNeeds, Step,
+    Course, Edition, HOMEWORK, Lab, Mistake, ModelOnly, Picture, StageNeeds, Step, Variant,
 };
 use super::lab_texts::{TextsFile, translate};
 use super::legacy;
@@ -26,7 +26,7 @@ use super::source::Origin;
 pub use super::source::{Bad, Source};
 use super::text::{Lang, Text, tr};
 use super::typing::ToType;
-use super::variant::{Variant, is_hidden};
+use super::variant::is_hidden;
 use super::vars::Choice;
 use crate::world::{NODES, state_folder};
 
@@ -142,7 +142,13 @@ impl Course {
     /// built-in labs and those of the course that the student has joined.
     pub fn of_environment() -> Result<Self, Bad> {
         if super::real_machines::is_selected() {
-            return super::real_machines::course();
+            // The labs of a joined course are left out, because their commands would run as root
+            // outside a sandbox.
+            let course = match std::env::var_os("TERRARIUM_LABS") {
+                Some(folder) => Self::from_folder(folder.as_ref())?,
+                None => Self::built_in(),
+            };
+            return Ok(super::real_machines::supported_part(course));
         }
         if let Some(folder) = std::env::var_os("TERRARIUM_LABS") {
             return Self::from_folder(folder.as_ref());

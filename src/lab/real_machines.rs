@@ -1,10 +1,8 @@
 //! The differences between a lab on real machines and the same lab on Terrarium's own engines.
 
-use std::path::Path;
 use std::sync::Arc;
 
 use super::course::{Course, Lab, ModelOnly};
-use super::lab_yaml::Bad;
 use super::stage::Stage;
 use super::text::Lang;
 use crate::i18n::{Message, Texts};
@@ -13,9 +11,6 @@ use crate::world::Command;
 /// The environment variable that selects real machines. It is inherited by the screen and by the
 /// commands that the screen starts, such as `terrarium report`.
 pub(crate) const SELECTED: &str = "TERRARIUM_REAL";
-
-/// The name to which a lab sends [`Command::Ask`] in order to reset real machines.
-pub(crate) const RESETTER: &str = "machines";
 
 /// The labs that run both on Terrarium's own engines and on real machines.
 const PORTABLE: [&str; 4] = [
@@ -35,16 +30,11 @@ pub(crate) fn supports(lab: &Lab) -> bool {
     lab.is_real_only || PORTABLE.contains(&&*lab.id)
 }
 
-/// Loads the labs that can run on real machines. The labs of a joined course are left out, because
-/// their commands would run as root outside a sandbox.
-pub(crate) fn course() -> Result<Course, Bad> {
-    let mut course = match std::env::var_os("TERRARIUM_LABS") {
-        Some(folder) => Course::from_folder(Path::new(&folder))?,
-        None => Course::built_in(),
-    };
+/// Returns the labs and steps of a course that can run on real machines.
+pub(super) fn supported_part(mut course: Course) -> Course {
     course.labs.retain(|lab| supports(lab));
     course.labs = course.labs.iter().map(|lab| Arc::new(without_model_steps(lab))).collect();
-    Ok(course)
+    course
 }
 
 /// Returns the reason why real machines cannot run a step.

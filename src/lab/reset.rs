@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::action::REAL_LIMIT;
 use super::check::Context;
-use super::real_machines::RESETTER;
+use super::stage::{REAL_LIMIT, RESETTER};
 use super::text::{shell_quote, tr};
 use crate::world::Command;
 

@@ -12,6 +12,12 @@ use serde_json::Value;
 
 use crate::world::{Command, Event, What, World};
 
+/// The name to which a lab sends [`Command::Ask`] in order to reset real machines.
+pub(crate) const RESETTER: &str = "machines";
+
+/// The time limit of an action on real machines, where a single `gluster` command can take seconds.
+pub(super) const REAL_LIMIT: Duration = Duration::from_secs(120);
+
 /// The result of a shell line.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shelled {

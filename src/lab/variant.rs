@@ -4,7 +4,7 @@
 //! values are the variants' ids, so a variant is selected in the same way as the student's other
 //! values, both in a session and when a submission is graded.
 
-use super::course::{Lab, Step};
+use super::course::{Lab, Step, Variant};
 use super::vars::{self, Choice, Vars};
 
 /// The start of a hidden variable's name. A placeholder cannot contain a space.
@@ -12,14 +12,6 @@ const PREFIX: &str = "variant of ";
 
 /// How many seeds to try when looking for one that selects a given variant.
 const SEEDS_TO_TRY: u64 = 100_000;
-
-/// One version of a step.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Variant {
-    pub id: String,
-    /// The step, with the variant's setup, checks, commands and texts added.
-    pub step: Step,
-}
 
 /// Returns true if the variable selects a variant. Its value would give the fault away.
 pub(crate) fn is_hidden(variable: &str) -> bool {

@@ -90,7 +90,7 @@ volume-lost = Files on offline bricks are unavailable.
 volume-behind = { $whom } missed changes to { $files ->
     [one] 1 file
    *[other] { $files } files
-}. The other bricks recorded the missed changes.
+}. The other bricks have recorded this.
 volume-unknown = { $path } was written directly to a brick, so it is not replicated.
 volume-moved = Migration: { $files } files moved, { $scanned } scanned
 volume-empty = No storage server is running yet.

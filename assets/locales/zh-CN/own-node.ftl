@@ -113,6 +113,7 @@ own-no-progress = 三个节点在无故障的网络中 30 秒内未能完成客�
 own-no-progress-in-majority = 一个节点被隔离后，另外两个节点在 30 秒内未能完成客户端的写入。第 2 节：相互连通的多数节点必须保持可用。
 own-no-progress-after-faults = 故障已经结束，但集群在 30 秒内未能完成客户端的写入。图 2 Leaders：应重试 AppendEntries，并在被拒绝后减小 nextIndex。
 
+help-raft-example = 把 Terrarium 自带的 Raft 作为节点运行，以便查看测试通过时的输出或正常工作的集群
 help-raft-watch = 在界面中运行你的节点的三个实例，并可注入故障
 help-raft-watch-mapping = { help-raft-test-mapping }
 help-raft-watch-see = { help-raft-test-see }

@@ -37,23 +37,26 @@ pub(in crate::cli) fn with_code_folder<T>(
     opened
 }
 
+/// Returns the file that holds the result of a stage.
+fn result_file(stage: Stage) -> PathBuf {
+    Path::new(RESULTS).join(serde_json::json!(stage).as_str().unwrap_or_default())
+}
+
 /// Forgets the results of the stages that are about to be tested, so that an earlier success does
 /// not count for code that now fails before it reaches the stage.
 pub(super) fn forget(only: Option<Stage>) {
     if is_inside() {
         let _ = match only {
-            Some(stage) => {
-                std::fs::remove_file(Path::new(RESULTS).join(super::results::name(stage)))
-            }
+            Some(stage) => std::fs::remove_file(result_file(stage)),
             None => std::fs::remove_dir_all(RESULTS),
         };
     }
 }
 
 /// Records the result of a stage, if this process runs in a world.
-pub(super) fn record(stage: &str, result: &str) {
+pub(super) fn record(stage: Stage, result: &str) {
     if is_inside() {
-        let file = Path::new(RESULTS).join(stage);
+        let file = result_file(stage);
         let written = std::fs::create_dir_all(RESULTS).and_then(|()| std::fs::write(&file, result));
         written.unwrap_or_else(|error| eprintln!("{}: {error}", file.display()));
     }

@@ -24,7 +24,7 @@ pub(super) struct Results {
 }
 
 /// Returns the name that an enum has in JSON and in message ids.
-pub(super) fn name(value: impl serde::Serialize) -> String {
+fn name(value: impl serde::Serialize) -> String {
     json!(value).as_str().unwrap_or_default().into()
 }
 
@@ -56,7 +56,7 @@ impl Results {
             }
             (None, None) => status.into(),
         };
-        super::lab::record(&name(result.stage), &recorded);
+        super::lab::record(result.stage, &recorded);
         self.has_failed |= result.failure.is_some();
         self.has_gaps |= result.notes.iter().any(|note| note.severity == Severity::NotTested);
         let moment = result.failure.as_ref().and_then(save_moment);

@@ -98,7 +98,7 @@ fn no_internal_name_reaches_the_student() {
         r"\{[a-z0-9:]+\}|(was|leader|follower|candidate|down|node):[a-z0-9]|`x`| pane|窗格|“",
     )
     .unwrap();
-    let code = Regex::new(r"[`;] ?lab ([^`;]+)").unwrap();
+    let code = Regex::new(r"(?:[`;] ?|&& )lab ((?:[^`; ]| [^`;&])+)").unwrap();
     let arrow = Regex::new("[a-z0-9]>[a-z0-9]").unwrap();
     let mut wrong = Vec::new();
     for lab in &Course::built_in().labs {
@@ -127,7 +127,7 @@ fn no_internal_name_reaches_the_student() {
                     let own = ["on ", "hash ", "union ", "help"]
                         .iter()
                         .any(|verb| line.starts_with(verb));
-                    let plain = line.trim_end_matches(" &").parse::<Command>();
+                    let plain = line.parse::<Command>();
                     if arrow.is_match(&line) || !own && !line.ends_with('…') && plain.is_err() {
                         wrong.push(format!("{at}: `lab {line}` cannot be typed"));
                     }

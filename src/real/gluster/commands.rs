@@ -9,7 +9,7 @@ use super::changes::Tracker;
 use super::{Gluster, State};
 use crate::i18n::Message;
 use crate::keeper::Events;
-use crate::lab::real_machines::RESETTER;
+use crate::lab::stage::RESETTER;
 use crate::real::adapter::Adapter;
 use crate::real::hosts::{Machines, PARTITION_LASTS, in_parallel};
 use crate::world::command::Links;
