@@ -27,7 +27,7 @@ fn prove(words: &str) -> Option<Vec<Value>> {
     Some(printed.lines().map(|line| serde_json::from_str(line).unwrap()).collect())
 }
 
-/// Tests the whole lab. It takes several minutes, so CI runs it in a job of its own.
+/// Tests the whole lab. It takes several minutes, so CI runs it beside the other tests.
 #[test]
 #[ignore = "takes minutes; run with --ignored"]
 fn the_fault_tolerance_lab_passes_on_real_glusterfs() {

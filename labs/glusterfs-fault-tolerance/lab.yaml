@@ -113,7 +113,7 @@ steps:
       - type: echo {n} > /mnt/gv0/{note}
         # Only files written through a client have this attribute.
         done: &everywhere
-          shell: {run: 'for s in server1 server2 server3; do lab on $s getfattr -n trusted.glusterfs.mdata /data/brick1/gv0/{note} && lab on $s grep . /data/brick1/gv0/{note} || exit 1; done'}
+          shell: {run: 'for s in server1 server2 server3; do lab on $s getfattr -n trusted.afr.dirty /data/brick1/gv0/{note} && lab on $s grep . /data/brick1/gv0/{note} || exit 1; done'}
       - look: for s in server1 server2 server3; do ssh $s ls /data/brick1/gv0; done
     predict:
       - id: copies
@@ -149,7 +149,7 @@ steps:
               mount -t glusterfs server1:/gv2 /mnt/gv0 && echo {n} > /mnt/gv0/{note}
       - when:
           any:
-            - shell: {run: '[ -e /data/brick1/gv0/{note} ] && ! getfattr -n trusted.glusterfs.mdata /data/brick1/gv0/{note}'}
+            - shell: {run: '[ -e /data/brick1/gv0/{note} ] && ! getfattr -n trusted.afr.dirty /data/brick1/gv0/{note}'}
             - all:
                 - file: {path: '/mnt/gv0/{note}'}
                 - not: {mount: {at: /mnt/gv0}}
@@ -159,7 +159,7 @@ steps:
               for s in server1 server2 server3; do lab on $s sh -c 'echo {n} > /data/brick1/gv0/{note}'; done
               mount -t glusterfs server1:/gv0 /mnt/gv0 && cat /mnt/gv0/{note}
 
-  # A brick process dies; reading and writing go on.
+  # A brick process dies, but reading and writing continue.
   - id: kill-brick
     points: 15
     ready:
