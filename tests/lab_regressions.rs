@@ -61,7 +61,7 @@ fn setting_up_a_partition_step_again_keeps_the_cluster() {
 fn the_stale_log_step_says_that_it_accepts_a_cut_and_does() {
     let course = Course::built_in();
     let step = &course.lab(PARTITION).unwrap().steps[3];
-    assert!(step.goal.get(Lang::En).contains("Cutting its links works too"));
+    assert!(step.goal.get(Lang::En).contains("by cutting its links"));
     assert!(step.allow.iter().any(|verb| verb == "cut"), "a cut would be reported as a mistake");
     let output = test_changed_step(&step.id, |step| {
         let mut commands = step["do"].clone();
